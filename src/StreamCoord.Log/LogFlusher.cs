@@ -225,7 +225,9 @@ internal sealed class LogFlusher
         long started = _context.Time.GetTimestamp();
         if (flush is not null)
         {
+            _owner.Demand.NoteBackgroundFlush(isRunning: true);
             flush.Run();
+            _owner.Demand.NoteBackgroundFlush(isRunning: false);
             _context.Metrics.Flushed(_context.Time.GetElapsedTime(started));
         }
         if (awaitedSince is { } queued)
@@ -257,6 +259,7 @@ internal sealed class LogFlusher
 
     private void Finish(OpenLog log, Action finish)
     {
+        _owner.Demand.NoteFlush(isRunning: true);
         try
         {
             _owner.GuardDisk(log.FlushedOffset, finish);
@@ -266,6 +269,10 @@ internal sealed class LogFlusher
         catch (IOException)
         {
             // GuardDisk has reported the failure, and rejected the appends that waited.
+        }
+        finally
+        {
+            _owner.Demand.NoteFlush(isRunning: false);
         }
     }
 }

@@ -221,6 +221,8 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         _context.Keys.IsStopping = true;
         Gate.Retire();
         await _idleTimer.DisposeAsync();
+        // A close must not pass a large write, which would open its log again.
+        await _context.Io.Appends.RunAsync(DiskClaim.Last, () => { });
         await Task.WhenAll(_logs.Values.Where(log => log.IsInUse).Select(log => log.CloseAsync()));
         await _context.Io.Flushes.RunAsync(_wal.Dispose);
         _context.Io.Dispose();

@@ -142,7 +142,7 @@ public sealed class LogMetrics : IDisposable
             "streamcoord.log.disk_unflushed",
             () => scheduler.UnflushedBytes,
             "By",
-            "Bytes that files have yet to flush."
+            "Unflushed bytes of the files that have over 1 MiB of them."
         );
         _meter.CreateObservableGauge<long>(
             "streamcoord.log.disk_bandwidth",

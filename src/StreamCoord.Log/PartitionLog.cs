@@ -764,7 +764,7 @@ public sealed partial class PartitionLog
     internal bool FitsRound(long sizeBytes) =>
         sizeBytes <= (CommitLimit == LogPositions.NoLimit ? WriteAheadDisk.AppendBytesMax : WriteRounds.ReplicatedWriteBytesMax)
         && Current is { SharesFlushes: true }
-        && !Demand.MustFlush;
+        && !Demand.IsSlow;
 
     /// <summary>Closes the files unless the log is in use. Never waits for the lock, so the caller may hold another log's.</summary>
     internal void CloseUnlessBusy() => Writer.RunIfFree(() => CloseIfIdle(TimeSpan.Zero));

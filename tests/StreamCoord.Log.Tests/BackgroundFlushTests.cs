@@ -12,9 +12,6 @@ public sealed class BackgroundFlushTests
 {
     private const string Never = "9223372036854775807";
 
-    // Work with this claim runs after all that is queued.
-    private static readonly DiskClaim Last = DiskClaim.BulkAt(double.MaxValue);
-
     [Fact]
     public async Task Append_Continues_WhileTheDiskFlushes()
     {
@@ -84,9 +81,9 @@ public sealed class BackgroundFlushTests
         Task<AppendReply> first = harness.AppendAsync(Large(harness));
         await started.Task;
         Task<AppendReply> second = harness.AppendAsync(Large(harness));
-        await harness.Io.Appends.RunAsync(Last, () => { });
+        await harness.Io.Appends.RunAsync(DiskClaim.Last, () => { });
         // A contended writer queues itself again, after the first marker.
-        await harness.Io.Appends.RunAsync(Last, () => { });
+        await harness.Io.Appends.RunAsync(DiskClaim.Last, () => { });
         (long, long, bool) during = (harness.Log.EndOffset.Value, harness.Log.HighWatermark.Value, first.IsCompleted || second.IsCompleted);
         released.Set();
 
@@ -103,7 +100,7 @@ public sealed class BackgroundFlushTests
         await using LogHarness harness = await LogHarness.StartAsync();
         Task holding = harness.Io.Flushes.RunAsync(released.Wait);
         Task<AppendReply> waiting = harness.AppendAsync(Large(harness));
-        await harness.Io.Appends.RunAsync(Last, () => harness.Simulated.ChangesLeft = 0);
+        await harness.Io.Appends.RunAsync(DiskClaim.Last, () => harness.Simulated.ChangesLeft = 0);
 
         AppendReply failed = await harness.AppendAsync(Large(harness));
         released.Set();
@@ -245,14 +242,14 @@ public sealed class BackgroundFlushTests
     private static async Task<HeldFlush> HoldAsync(LogHarness harness)
     {
         // The timer is armed just after the append's reply, so wait for the append thread.
-        await harness.Io.Appends.RunAsync(Last, () => { });
+        await harness.Io.Appends.RunAsync(DiskClaim.Last, () => { });
         var held = new HeldFlush(harness);
         harness.Time.Advance(TimeSpan.FromMilliseconds(LogConfig.Default.FlushMs));
         await held.Begun.WaitAsync(TestContext.Current.CancellationToken);
         return held;
     }
 
-    private static Task DoneAsync(LogHarness harness) => harness.Io.Flushes.RunAsync(Last, () => { });
+    private static Task DoneAsync(LogHarness harness) => harness.Io.Flushes.RunAsync(DiskClaim.Last, () => { });
 
     private static async Task<List<(long Offset, TestRecord Record)>> ReadAfterCrashAsync(LogHarness harness)
     {

@@ -23,7 +23,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
 
     private async Task<FetchReply> ReadAfterAsync(Task loading, Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
     {
-        await loading.ConfigureAwait(false);
+        await loading.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return TryLocate(from, maxBytes, isolation)
             ?? await ReadNowAsync(from, maxBytes, isolation, batchBytesMax, ReadMode.InlineOrFiles).ConfigureAwait(false);
     }
@@ -70,7 +70,8 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             if (TrySwapForFile(outcome.Data, from, isolation, mode) is { } located)
             {
                 ReadAhead ahead = _ahead ?? Interlocked.CompareExchange(ref _ahead, new ReadAhead(context, owner), null) ?? _ahead;
-                ahead.Follow(from, outcome.Next, maxBytes, wasSlow: true);
+                ahead.TryUse(from);
+                ahead.Start(outcome.Next, maxBytes);
                 return located;
             }
             FetchReply reply = Reply(log, outcome, range);
@@ -159,7 +160,11 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         {
             var records = new SegmentRecords(owner, truncations, segment, batches, context);
             FetchReply reply = Reply(new RecordData(records, records.SizeBytes), range, aborted, FindBacklog(log, batches.End, range));
-            ahead?.Follow(from, batches.End, maxBytes, wasSlow: false);
+            int end = batches.Position + batches.SizeBytes;
+            if (ahead?.TryUse(from) == true && !segment.Validated.Contains(end, end + 1))
+            {
+                ahead.Start(batches.End, maxBytes);
+            }
             return IfStillLocal(log, from, reply);
         }
         segment.Release();

@@ -25,23 +25,28 @@ internal sealed class ReadAhead(LogContext context, PartitionLog owner)
         }
     }
 
-    /// <summary>Notes a fetch that has returned the records from one offset up to another. Does not block.</summary>
-    /// <param name="from">Its offset.</param>
-    /// <param name="next">The offset of the next fetch.</param>
-    /// <param name="maxBytes">The size limit of both.</param>
-    /// <param name="wasSlow">True if it needed a disk thread. Otherwise this continues only for a reader that it has served.</param>
-    public void Follow(Offset from, Offset next, int maxBytes, bool wasSlow)
+    /// <summary>Forgets the read at an offset, which a fetch has passed. Returns false if there is none.</summary>
+    public bool TryUse(Offset from)
     {
         lock (_reads)
         {
-            int used = IndexOf(from);
-            if (used >= 0)
+            int at = IndexOf(from);
+            if (at >= 0)
             {
-                _reads.RemoveAt(used);
+                _reads.RemoveAt(at);
             }
-            if ((used >= 0 || wasSlow) && maxBytes <= BytesMax && IndexOf(next) < 0 && owner.Demand.Read(next).Class == DiskClass.Bulk)
+            return at >= 0;
+        }
+    }
+
+    /// <summary>Starts the read for a fetch that is expected, unless it is near the log's end. Does not block.</summary>
+    public void Start(Offset from, int maxBytes)
+    {
+        lock (_reads)
+        {
+            if (maxBytes <= BytesMax && IndexOf(from) < 0 && owner.Demand.Read(from).Class == DiskClass.Bulk)
             {
-                TryStart(next, maxBytes);
+                TryStart(from, maxBytes);
             }
         }
     }

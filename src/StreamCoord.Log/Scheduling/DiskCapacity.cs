@@ -30,12 +30,13 @@ internal sealed class DiskCapacity(TimeSpan start)
 
     private TimeSpan _advancedTo = start;
     private (TimeSpan From, TimeSpan To)? _lastSpell;
+    private TimeSpan? _measuredAt;
     private long _bytesPerSecond;
 
     /// <summary>Only a lower bound, unless <see cref="IsMeasured"/>.</summary>
     public long BytesPerSecond => Volatile.Read(ref _bytesPerSecond);
 
-    /// <summary>True if the disk was saturated in the last minutes.</summary>
+    /// <summary>True if the disk was saturated for some seconds in the last minutes.</summary>
     public bool IsMeasured { get; private set; }
 
     /// <summary>True if the kernel's own large requests, such as its read-ahead, take too little time to matter.</summary>
@@ -58,13 +59,15 @@ internal sealed class DiskCapacity(TimeSpan start)
     {
         _fastestBlock = took < _fastestBlock ? took : _fastestBlock;
         _blocked +=
-            sizeBytes >= BulkWindow.UnitBytes / 4 && took > (2 * _fastestBlock) + TimeSpan.FromMilliseconds(1) ? took : TimeSpan.Zero;
+            sizeBytes >= BulkWindow.UnitBytes / 4 && took > (2 * _fastestBlock) + TimeSpan.FromMilliseconds(1)
+                ? Limit(took)
+                : TimeSpan.Zero;
     }
 
     /// <summary>Lets time pass, during all of which bulk work was held back, or was not.</summary>
     public void Advance(TimeSpan now, bool wasHeld)
     {
-        (_held, _advancedTo) = (_held + (wasHeld ? now - _advancedTo : TimeSpan.Zero), now);
+        (_held, _advancedTo) = (_held + (wasHeld ? Limit(now - _advancedTo) : TimeSpan.Zero), now);
         TimeSpan elapsed = now - _start;
         if (elapsed >= Interval || (_movedBytes >= IntervalBytes && elapsed > TimeSpan.Zero))
         {
@@ -72,6 +75,9 @@ internal sealed class DiskCapacity(TimeSpan start)
             (_start, _movedBytes, _appendedBytes, _held, _blocked) = (now, 0, 0, TimeSpan.Zero, TimeSpan.Zero);
         }
     }
+
+    // A single long request shows a hiccup of the disk, and not its bandwidth.
+    private static TimeSpan Limit(TimeSpan wait) => wait < Interval / 20 ? wait : Interval / 20;
 
     private void EndInterval(TimeSpan elapsed)
     {
@@ -82,7 +88,8 @@ internal sealed class DiskCapacity(TimeSpan start)
             _lastSpell = (SaturatedFor > TimeSpan.Zero ? _lastSpell!.Value.From : _start, _advancedTo);
         }
         Volatile.Write(ref _bytesPerSecond, Math.Max(rate, isSaturated ? ((3 * _bytesPerSecond) + rate) / 4 : _bytesPerSecond));
-        IsMeasured = _advancedTo - _lastSpell?.To < Memory;
+        _measuredAt = isSaturated && SaturatedFor >= 2 * Interval ? _advancedTo : _measuredAt;
+        IsMeasured = _advancedTo - _measuredAt < Memory;
         IsShortOfBandwidth = IsMeasured && 2 * _appendedBytes / elapsed.TotalSeconds > 0.85 * _bytesPerSecond;
     }
 }

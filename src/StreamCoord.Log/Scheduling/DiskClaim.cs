@@ -16,6 +16,9 @@ internal readonly record struct DiskClaim(DiskClass Class, TimeSpan Patience)
 
     private static readonly TimeSpan HeavyPatience = TimeSpan.FromMilliseconds(500);
 
+    /// <summary>For work that must start after all that is queued.</summary>
+    public static DiskClaim Last => BulkAt(HeavyBytesPerSecond);
+
     /// <summary>For a large write. A log that has written little goes before one that has written much.</summary>
     public static DiskClaim BulkAt(double bytesPerSecond) =>
         new(DiskClass.Bulk, Bulk.Patience + (HeavyPatience * Math.Min(bytesPerSecond / HeavyBytesPerSecond, 1)));

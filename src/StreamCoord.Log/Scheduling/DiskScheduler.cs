@@ -24,7 +24,7 @@ public sealed class DiskScheduler
     /// <summary>A faster step has not reached the device, for example because the kernel had already written its pages.</summary>
     private static readonly TimeSpan DeviceTimeMin = TimeSpan.FromMicroseconds(40);
 
-    private static readonly TimeSpan HealthyLatencyMax = TimeSpan.FromMilliseconds(15);
+    private static readonly TimeSpan HealthyLatencyMax = TimeSpan.FromMilliseconds(20);
     private static readonly TimeSpan ProblemAfter = TimeSpan.FromMinutes(1);
 
     [ThreadStatic]
@@ -34,7 +34,7 @@ public sealed class DiskScheduler
     private readonly long _started;
     private readonly DiskUsers _users = new();
 
-    // Guards the next five fields. Never held during disk I/O.
+    // Guards the next six fields. Never held during disk I/O.
     private readonly Lock _gate = new();
     private readonly BulkWindow _window = new();
     private readonly DiskCapacity _capacity = new(TimeSpan.Zero);
@@ -44,7 +44,10 @@ public sealed class DiskScheduler
     private long _runningBytes;
     private int _shortCount;
 
-    // The bytes appended since the capacity last learned of them, and those that open files have yet to flush. Interlocked.
+    // What the faster of the recent flushes have taken.
+    private TimeSpan _flushLatency;
+
+    // The bytes appended since the capacity last learned of them, and those of the large unflushed ranges. Interlocked.
     private long _appendedBytes;
     private long _unflushedBytes;
 
@@ -61,7 +64,7 @@ public sealed class DiskScheduler
             lock (_gate)
             {
                 Advance();
-                return _isSaturated && _window.BaseLatency < HealthyLatencyMax;
+                return _isSaturated && _window.BaseLatency < HealthyLatencyMax && _flushLatency < HealthyLatencyMax;
             }
         }
     }
@@ -174,15 +177,25 @@ public sealed class DiskScheduler
         }
     }
 
-    /// <summary>Counts bytes that the device has moved outside a step, with the time if they are a block of the write-ahead log.</summary>
-    internal void NoteMoved(long sizeBytes, TimeSpan? blockTook = null)
+    /// <summary>Counts bytes that the device has moved outside a step.</summary>
+    internal void NoteMoved(long sizeBytes)
     {
         Moved.Add(DiskWork.Current, sizeBytes);
         lock (_gate)
         {
             Advance();
             _capacity.Add(sizeBytes, appendedBytes: 0);
-            if (blockTook is { } took)
+        }
+    }
+
+    /// <summary>Counts a flush, without its steps. It may be that of a block of the write-ahead log.</summary>
+    internal void NoteFlushed(long sizeBytes, TimeSpan took, bool isBlock)
+    {
+        lock (_gate)
+        {
+            NoteMoved(sizeBytes);
+            _flushLatency += (took - _flushLatency) / (took < _flushLatency ? 2 : 32);
+            if (isBlock)
             {
                 _capacity.NoteBlock(sizeBytes, took);
             }

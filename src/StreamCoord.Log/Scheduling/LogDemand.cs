@@ -1,14 +1,20 @@
 namespace StreamCoord.Log.Scheduling;
 
-/// <summary>Decides the class of one log's disk work, and whether it must flush early. Thread-safe, except where a member says so.</summary>
+/// <summary>Decides the class of one log's disk work, and whether it must flush early. Thread-safe, except as noted.</summary>
 internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
 {
-    // Both are written under the log's lock.
+    /// <summary>A background flush follows its writer, and readers wait for its end. After this time, the writer lets it finish.</summary>
+    public static readonly TimeSpan BackgroundFlushTimeMax = TimeSpan.FromMilliseconds(500);
+
+    private const long Never = long.MaxValue;
+
+    // These three are written under the log's lock.
     private RecentRate _rate;
     private volatile int _unflushedBytes;
+    private volatile bool _isLockedForBulk;
 
-    /// <summary>The claim of work that needs little of the disk.</summary>
-    public DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
+    // The scheduler's ticks at which the running background flush is overdue. Volatile.
+    private long _overdueAt = Never;
 
     /// <summary>The claim of a flush of all that is unflushed.</summary>
     public DiskClaim Flush => Write(_unflushedBytes, flushes: true);
@@ -16,14 +22,24 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     /// <summary>True if the silo is nearing its bound of unflushed bytes, and this log has many of them.</summary>
     public bool ShouldFlush => HasMuch && scheduler.UnflushedBytes > scheduler.UnflushedBytesMax / 2;
 
-    /// <summary>True if this log's writer must wait for a flush, because the silo has passed that bound.</summary>
-    public bool MustFlush => HasMuch && scheduler.UnflushedBytes > scheduler.UnflushedBytesMax;
+    /// <summary>True if this log's writer must wait for a flush: the silo has passed that bound, or a flush is overdue.</summary>
+    public bool MustFlush =>
+        HasMuch
+        && (
+            scheduler.UnflushedBytes > scheduler.UnflushedBytesMax
+            || (!scheduler.IsFast && scheduler.Now.Ticks > Volatile.Read(ref _overdueAt))
+        );
+
+    /// <summary>True if even a small write would wait for bulk work, and so must not hold up other logs.</summary>
+    public bool IsSlow => _isLockedForBulk || MustFlush;
 
     private bool HasMuch => _unflushedBytes > DiskScheduler.LiveFlushBytesMax;
 
+    private DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
+
     /// <summary>A small write is bulk work too, if it has to wait for a large flush.</summary>
     public DiskClaim Write(long sizeBytes, bool flushes) =>
-        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || MustFlush)
+        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || IsSlow)
             ? DiskClaim.BulkAt(_rate.At(scheduler.Now))
             : Prompt;
 
@@ -45,6 +61,13 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
 
     /// <summary>Requires the log's lock.</summary>
     public void NoteUnflushed(int sizeBytes) => _unflushedBytes = sizeBytes;
+
+    /// <summary>Call it before and after a flush under the log's lock, unless the log's own writer runs it.</summary>
+    public void NoteFlush(bool isRunning) => _isLockedForBulk = isRunning && DiskWork.Current == DiskClass.Bulk;
+
+    /// <summary>Call it before and after a flush without that lock.</summary>
+    public void NoteBackgroundFlush(bool isRunning) =>
+        Volatile.Write(ref _overdueAt, isRunning ? (scheduler.Now + BackgroundFlushTimeMax).Ticks : Never);
 
     /// <summary>Counts a write for its client, or else for this partition.</summary>
     public void NoteWriter(string? client, long sizeBytes) => NoteUser(client is null ? "writes to" : "writes of", client, sizeBytes);

@@ -120,14 +120,18 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
             DiskClass.Live => DiskScheduler.LiveFlushBytesMax,
             _ => long.MaxValue,
         };
-        if (_pages is not null && unflushed.SizeBytes > bytesMax)
+        long unflushedBytes = unflushed.SizeBytes;
+        if (_pages is not null && unflushedBytes > bytesMax)
         {
             WriteOutInSteps(_pages);
         }
         long restBytes = unflushed.Take().SizeBytes;
         TimeSpan started = scheduler.Now;
         file.Flush();
-        scheduler.NoteMoved(restBytes, kind == FileKind.WriteAhead && restBytes > 0 ? scheduler.Now - started : null);
+        if (unflushedBytes > 0)
+        {
+            scheduler.NoteFlushed(restBytes, scheduler.Now - started, isBlock: kind == FileKind.WriteAhead && restBytes > 0);
+        }
     }
 
     public void Dispose()
@@ -210,13 +214,16 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         return at;
     }
 
-    // The flush that follows also takes all that was written meanwhile, so on a slow disk this follows the writer for a while.
+    // The flush that follows also takes all that was written meanwhile, so on a slow disk this follows the writer until little is left. A
+    // writer that stays ahead is made to wait (LogDemand.MustFlush).
     private void WriteOutInSteps(IFilePages pages)
     {
         long owedBytes = unflushed.SizeBytes;
         long extraBytes = scheduler.IsFast ? 0 : 2 * scheduler.UnflushedBytesMax;
         while (
-            unflushed.SizeBytes is var leftBytes && leftBytes > (owedBytes > 0 ? FlushBytesMin : UnitBytes) && owedBytes + extraBytes > 0
+            unflushed.SizeBytes is var leftBytes
+            && leftBytes > (owedBytes > 0 ? FlushBytesMin : 2 * UnitBytes)
+            && owedBytes + extraBytes > 0
         )
         {
             DiskScheduler.Step step = scheduler.Begin(leftBytes);

@@ -47,9 +47,12 @@ internal sealed class UnflushedRange(DiskScheduler scheduler)
         }
     }
 
+    // A small range forces no flush. If it counted, many quiet logs could keep the silo above its bound.
+    private static long Counted(long sizeBytes) => sizeBytes > DiskScheduler.LiveFlushBytesMax ? sizeBytes : 0;
+
     private void Set(long from, long to)
     {
-        scheduler.NoteUnflushed(to - from - (_to - _from));
+        scheduler.NoteUnflushed(Counted(to - from) - Counted(_to - _from));
         (_from, _to) = (from, to);
     }
 }

@@ -1,4 +1,5 @@
 using System.Runtime.ExceptionServices;
+using StreamCoord.Log.Scheduling;
 
 namespace StreamCoord.Log.Storage;
 
@@ -12,6 +13,8 @@ internal sealed class ParallelWork<T>(IoThreads threads, IEnumerable<T> items, A
     private readonly Queue<T> _left = new(items);
     private int _runningCount;
     private ExceptionDispatchInfo? _failure;
+
+    public DiskClaim Claim { get; init; } = DiskClaim.Live;
 
     /// <summary>Blocks until all items are done. After a failure, starts no more, waits for the running ones, and throws it.</summary>
     public void Complete()

@@ -139,6 +139,7 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
         long writtenBytes = 0;
         while (Take(isFull: written.Count >= WritesMax || writtenBytes >= BytesMax) is { } work)
         {
+            using DiskWork.Scope kind = DiskWork.As(ClaimOf(work).Class);
             // A log that needs a flush of its own must not delay the others.
             if (work.Write() || !threads.TryPost(new OwnFlush(work)))
             {

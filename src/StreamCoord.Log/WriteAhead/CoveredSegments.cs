@@ -59,7 +59,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
         {
             return false;
         }
-        _covered[name] = new Covered { Halves = 1 << half };
+        _covered[name] = new Covered { Halves = 1 << half, IsControl = DiskWork.Current == DiskClass.Control };
         Count++;
         return true;
     }
@@ -111,7 +111,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
         {
             ForEachExisting([name], Flush);
         }
-        ForEachExisting(left, Flush);
+        ForEachExisting(left, Flush, isBulk: findHaste() == DiskClass.Bulk);
 
         void Flush(string name)
         {
@@ -170,6 +170,8 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
     private void FlushWithoutWriter(string name, int halves, Action<ILogFile>? rewrite)
     {
         Covered covered = _covered[name];
+        // The writer may need the lock, and control work must not wait for steps.
+        using DiskWork.Scope scope = DiskWork.As(covered.IsControl ? DiskClass.Control : DiskWork.Current);
         lock (covered.Flushing)
         {
             using ILogFile segment = disk.Open(PathOf(name));
@@ -190,8 +192,11 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
         }
     }
 
-    private void ForEachExisting(IEnumerable<string> names, Action<string> action) =>
-        new ParallelWork<string>(threads, names.Where(name => disk.Exists(PathOf(name))), action).Complete();
+    private void ForEachExisting(IEnumerable<string> names, Action<string> action, bool isBulk = false) =>
+        new ParallelWork<string>(threads, names.Where(name => disk.Exists(PathOf(name))), action)
+        {
+            Claim = isBulk ? DiskClaim.Bulk : DiskClaim.Live,
+        }.Complete();
 
     private string PathOf(string name) => Path.Combine(directory, name);
 
@@ -205,5 +210,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
 
         /// <summary>A bit for each half that may have entries. Changed like <see cref="Count"/>.</summary>
         public int Halves { get; set; }
+
+        public bool IsControl { get; init; }
     }
 }

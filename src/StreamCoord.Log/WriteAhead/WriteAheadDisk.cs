@@ -177,7 +177,7 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
             && end > from
             && end - from <= AppendBytesMax
             && end - _flushedTo <= UnflushedBytesMax
-            && !scheduler.MustWriteOnce(_rate)
+            && (DiskWork.Current == DiskClass.Control || !scheduler.MustWriteOnce(_rate))
                 ? wal.TryAdd(name, file, from, (int)(end - from), _lastFlushed)
                 : null;
     }

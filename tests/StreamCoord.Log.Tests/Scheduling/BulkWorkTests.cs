@@ -101,6 +101,31 @@ public sealed class BulkWorkTests
     }
 
     [Fact]
+    public async Task AWriterThatStaysAheadOfItsFlush_WaitsForIt_SoThatReadersContinue()
+    {
+        using var released = new ManualResetEventSlim();
+        await using LogHarness harness = await LogHarness.StartAsync(_disk);
+        var flushing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _disk.OnWriteOut = () => _ = flushing.TrySetResult() && released.Wait(RealTime.Limit(seconds: 60));
+        await AppendAsync();
+        harness.Log.WantFlush();
+        await flushing.Task;
+        await AppendAsync();
+        await harness.Io.Appends.RunAsync(DiskClaim.Last, () => { });
+        bool waitsAtFirst = harness.Log.Demand.MustFlush;
+
+        harness.Time.Advance(1.1 * LogDemand.BackgroundFlushTimeMax);
+        (bool, DiskClass) later = (harness.Log.Demand.MustFlush, harness.Log.Demand.Write(sizeBytes: 1, flushes: false).Class);
+        released.Set();
+
+        Assert.False(waitsAtFirst);
+        Assert.Equal((true, DiskClass.Bulk), later);
+        await Poll.UntilAsync(() => harness.Log.HighWatermark > Offset.Zero && !harness.Log.Demand.MustFlush);
+
+        Task AppendAsync() => harness.Log.AppendAsync(TestRecord.Batch(harness.Record(new string('v', LargeBytes))), RequiredAcks.Leader);
+    }
+
+    [Fact]
     public async Task TheNextFetchOfABacklog_IsCheckedAhead_UnlessItIsDamaged()
     {
         await using LogHarness harness = await LogHarness.StartAsync();

@@ -42,13 +42,18 @@ public sealed class DiskSchedulerTests
     }
 
     [Theory]
-    [InlineData(1, true)]
-    [InlineData(100, false)]
-    public void ABusyDisk_IsToldFromASlowOne(double latencyMs, bool isMerelyBusy)
+    [InlineData(1, 3, true)]
+    [InlineData(100, 3, false)]
+    [InlineData(1, 100, false)]
+    public void ABusyDisk_IsToldFromASlowOne(double latencyMs, int flushMs, bool isMerelyBusy)
     {
         Assert.False(_scheduler.IsMerelyBusy);
 
         Saturate(125, latencyMs, seconds: 10);
+        for (int i = 0; i < 20; i++)
+        {
+            _scheduler.NoteFlushed(0, TimeSpan.FromMilliseconds(flushMs), isBlock: false);
+        }
 
         Assert.Equal(isMerelyBusy, _scheduler.IsMerelyBusy);
     }
@@ -97,15 +102,31 @@ public sealed class DiskSchedulerTests
     [InlineData(4, false)]
     public void SlowBlocksOfTheWriteAheadLog_ShowTheLimit_UnlessSmallOnesAreAsSlow(int smallMs, bool isAtLimit)
     {
-        _scheduler.NoteMoved(4_096, TimeSpan.FromMilliseconds(smallMs));
+        _scheduler.NoteFlushed(4_096, TimeSpan.FromMilliseconds(smallMs), isBlock: true);
 
-        for (int i = 0; i < 500; i++)
+        for (int i = 0; i < 800; i++)
         {
             _time.Advance(TimeSpan.FromMilliseconds(4));
-            _scheduler.NoteMoved(500_000, TimeSpan.FromMilliseconds(4));
+            _scheduler.NoteFlushed(500_000, TimeSpan.FromMilliseconds(4), isBlock: true);
         }
 
         Assert.Equal(isAtLimit, _scheduler.BytesPerSecond is > 120_000_000 and < 130_000_000);
+    }
+
+    [Fact]
+    public void AFewRequestsThatHang_AreNotTakenForTheLimit()
+    {
+        _scheduler.NoteFlushed(4_096, TimeSpan.FromMilliseconds(1), isBlock: true);
+
+        for (int i = 0; i < 5; i++)
+        {
+            DiskScheduler.Step step = _scheduler.Begin(int.MaxValue);
+            _time.Advance(TimeSpan.FromSeconds(1));
+            _scheduler.End(step, step.SizeBytes);
+            _scheduler.NoteFlushed(500_000, TimeSpan.FromSeconds(1), isBlock: true);
+        }
+
+        Assert.Null(_scheduler.BytesPerSecond);
     }
 
     [Fact]

@@ -84,7 +84,9 @@ internal sealed class PeerBatcher(NodeId node, IClusterNodes nodes, PushRoute ro
         }
         for (int i = 0; i < pushes.Count; i++)
         {
-            pushes[i].End(replies?[i], route.Window);
+            // A partition leaves bulk only with nothing in flight (PushLane), so its small pushes stop overlapping until then.
+            bool isLeavingBulk = line == _bulk && pushes[i].SizeBytes <= DiskScheduler.LiveBytesMax / 2;
+            pushes[i].End(replies?[i], isLeavingBulk ? 1 : route.Window);
         }
         if (replies is not null)
         {
