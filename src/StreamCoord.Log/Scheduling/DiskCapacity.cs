@@ -82,7 +82,8 @@ internal sealed class DiskCapacity(TimeSpan start)
     private void EndInterval(TimeSpan elapsed)
     {
         long rate = (long)(_movedBytes / elapsed.TotalSeconds);
-        bool isSaturated = _held > 0.7 * elapsed || _blocked > 0.6 * elapsed;
+        // Blocks weigh more, because on a saturated disk many appends grow too large for the log.
+        bool isSaturated = _held + (1.5 * _blocked) > 0.7 * elapsed;
         if (isSaturated)
         {
             _lastSpell = (SaturatedFor > TimeSpan.Zero ? _lastSpell!.Value.From : _start, _advancedTo);

@@ -33,7 +33,7 @@ internal sealed record DiskLoad(SteadyLoad Live, BulkKind Bulk = BulkKind.None, 
         new(new SteadyLoad("200", 200, 2, 1, 2_000)),
         new(new SteadyLoad("1000", 1_000, 1, 1, 2_000)),
         new(new SteadyLoad("50-producers", 12, 50, 1, 2_000)),
-        new(new SteadyLoad("20k", 12, 4, 1, 20_000)),
+        new(new SteadyLoad("40k", 12, 4, 1, 40_000)),
         new(new SteadyLoad("80k", 12, 4, 1, 80_000)),
         new(new SteadyLoad("backfill", 12, 4, 1, 500), BulkKind.Backfill, Deletes: true),
     ];
