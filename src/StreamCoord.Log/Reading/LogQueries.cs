@@ -7,8 +7,8 @@ using StreamCoord.Replication;
 namespace StreamCoord.Log.Reading;
 
 /// <summary>
-/// Serves fetches and offset lookups by timestamp. Thread-safe; runs on I/O threads, concurrently with the writer. Only replica reads return
-/// records at or above the high watermark.
+/// Serves fetches and offset lookups by timestamp. Thread-safe; runs on I/O threads, concurrently with the writer. Only replica reads
+/// return records at or above the high watermark.
 /// </summary>
 internal sealed class LogQueries(LogContext context, PartitionLog owner)
 {

@@ -125,7 +125,7 @@ public sealed class DiskScheduler
     /// <summary>True if a segment with this rate must not spend bandwidth on the write-ahead log.</summary>
     internal bool MustWriteOnce(in RecentRate rate) => _capacity.IsShortOfBandwidth && rate.At(Now) > _capacity.BytesPerSecond / 64.0;
 
-    /// <summary>Blocks until a step may start. It may get fewer bytes, in whole units. The caller must then call <see cref="End"/>.</summary>
+    /// <summary>Blocks until a step may start. It may get fewer bytes, in whole units. The caller must call <see cref="End"/>.</summary>
     internal Step Begin(long wantedBytes)
     {
         Waiter waiter;

@@ -194,7 +194,7 @@ internal sealed class DataDirectory : IDisposable
         {
             throw new StartRefusedException(
                 $"The data directory '{path}' has format version {version}, but its write-ahead log '{missing}' is missing. "
-                    + $"Restore that file. To start without the records that only the log holds, write {LogLayout.FormatVersion} to '{file}'."
+                    + $"Restore that file. To start without the log's records, write {LogLayout.FormatVersion} to '{file}'."
             );
         }
     }
