@@ -33,7 +33,7 @@ simulate() {
 }
 
 run_schedules() {
-  timeout 600 dotnet "$output/StreamCoord.Simulator.dll" "$schedules" --seed "$1" --count "$2" >test.log 2>&1
+  DOTNET_PROCESSOR_COUNT=2 timeout 600 dotnet "$output/StreamCoord.Simulator.dll" "$schedules" --seed "$1" --count "$2" >test.log 2>&1
 }
 
 require_pass() {

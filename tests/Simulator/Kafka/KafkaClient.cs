@@ -9,6 +9,9 @@ internal sealed class KafkaClient(Cluster cluster, string name)
     private readonly Dictionary<int, KafkaLink> _links = [];
     private readonly Dictionary<Route, int> _nodes = [];
 
+    // The machines that have left a request unanswered since they failed for good.
+    private readonly HashSet<Machine> _silent = [];
+
     public Cluster Cluster => cluster;
 
     public World World => cluster.World;
@@ -54,8 +57,27 @@ internal sealed class KafkaClient(Cluster cluster, string name)
     }
 
     public async Task<TResponse?> TryAskAsync<TResponse>(Route route, IKafkaBody request, short version)
-        where TResponse : class, IKafkaMessage<TResponse> =>
-        await TryConnectAsync(route) is { } link ? await link.AskAsync<TResponse>(request, version) : null;
+        where TResponse : class, IKafkaMessage<TResponse>
+    {
+        if (await TryConnectAsync(route) is not { } link)
+        {
+            return null;
+        }
+        TResponse? response = await link.AskAsync<TResponse>(request, version);
+        if (response is null)
+        {
+            NoteSilent(link.Machine);
+        }
+        return response;
+    }
+
+    /// <summary>Picks any machine, but a lost one only until it stays silent. A run of timeouts would look like an outage.</summary>
+    public Machine PickMachine() =>
+        World.Pick([
+            .. cluster.Machines.Where(machine => !machine.IsAway || !_silent.Contains(machine)).DefaultIfEmpty(cluster.Machines[0]),
+        ]);
+
+    public void NoteSilent(Machine machine) => _ = machine.IsAway && _silent.Add(machine);
 
     public async Task<KafkaLink?> TryConnectAsync(Route route)
     {
@@ -114,7 +136,7 @@ internal sealed class KafkaClient(Cluster cluster, string name)
                 var request = new FindCoordinatorRequest { Key = key, KeyType = type };
                 return (await TryAskAsync<FindCoordinatorResponse>(Route.AnyBroker, request, 3))?.NodeId ?? -1;
             default:
-                return (route as Route.Broker)?.Node ?? World.Pick(cluster.Machines).Number;
+                return (route as Route.Broker)?.Node ?? PickMachine().Number;
         }
     }
 }

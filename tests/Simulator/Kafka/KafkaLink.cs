@@ -15,7 +15,7 @@ internal sealed class KafkaLink
 
     public KafkaLink(BrokerSilo silo)
     {
-        _world = silo.Cluster.World;
+        (_world, Machine) = (silo.Cluster.World, silo.Machine);
         _connection = new ClientConnection(
             silo,
             silo.Get<KafkaConnectionHandler>(),
@@ -23,6 +23,8 @@ internal sealed class KafkaLink
             FailPending
         );
     }
+
+    public Machine Machine { get; }
 
     public bool IsClosed => _connection.IsClosed;
 

@@ -11,16 +11,17 @@ internal static class ServiceRequests
     public static async Task<TResult?> TryCallAsync<TService, TResult>(this KafkaClient client, Func<TService, Task<TResult>> call)
         where TService : notnull
     {
-        Cluster cluster = client.Cluster;
+        (Cluster cluster, Machine machine) = (client.Cluster, client.PickMachine());
         try
         {
-            return client.World.Pick(cluster.Machines).Silo is { Process.HasStarted: true, IsStopping: false } silo
+            return machine.Silo is { Process.HasStarted: true, IsStopping: false } silo
                 ? await cluster.Network.CallAsync(cluster.Outside, silo.Process, TimeoutMs, () => call(silo.Get<TService>()))
                 : default;
         }
         catch (Exception failure)
             when (SimulatedSilo.IsOutage(failure) || failure is CoordinationUnavailableException or OperationCanceledException)
         {
+            client.NoteSilent(machine);
             client.World.Trace($"{client}: {typeof(TService).Name} has failed: {failure.Message}");
             return default;
         }

@@ -47,6 +47,8 @@ internal static partial class SimulatorProcess
         // The test scripts postpone optimization, which suits short-lived processes. This one computes throughout.
         start.Environment.Remove("DOTNET_TC_CallCountingDelayMs");
         start.Environment.Remove("DOTNET_TC_CallCountThreshold");
+        // As in tests/simulate.sh, so that a seed names the same schedule on every machine.
+        start.Environment["DOTNET_PROCESSOR_COUNT"] = "2";
         using Process process = Process.Start(start)!;
         try
         {
