@@ -1,3 +1,4 @@
+using StreamCoord.Grains.ZNodes;
 using StreamCoord.Simulator.Checks;
 using StreamCoord.TestSupport.Disk;
 
@@ -51,6 +52,22 @@ internal sealed class Endings(Schedule schedule)
         ];
         await schedule.AwaitWritesAsync(writable, machine.Drive.Hangs ? HungDiskMsMax : FailOverMsMax);
         await schedule.AwaitWritesAsync([_cluster.Tree], FailOverMsMax);
+        if (machine is { Drive.Hangs: true, Silo: { } silo })
+        {
+            await AwaitZNodeDataAsync(silo);
+        }
+    }
+
+    // Data that is not in memory comes from the tree's log.
+    private Task AwaitZNodeDataAsync(SimulatedSilo silo)
+    {
+        TreeLog log = silo.Get<TreeLog>();
+        Task? reading = null;
+        return _world.UntilAsync(() =>
+        {
+            reading = reading is { Exception: null } ? reading : log.ReadAsync(log.StartOffset, maxBytes: 1);
+            return reading.IsCompletedSuccessfully || !silo.Process.IsAlive ? null : $"{silo.Machine} cannot read the data of znodes";
+        });
     }
 
     private async Task FollowerIsPausedAsync(PartitionCheck partition)

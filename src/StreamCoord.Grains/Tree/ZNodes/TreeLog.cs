@@ -12,8 +12,8 @@ namespace StreamCoord.Grains.ZNodes;
 
 /// <summary>Reads this silo's replica of <c>__znodes</c>. Returns only records below the high watermark. Thread-safe.</summary>
 /// <remarks>
-/// Records missing locally, because the disk rejects writes or has lost data, are read from the leader, so the silo can still serve the
-/// tree.
+/// Records missing locally, because the disk rejects writes, hangs or has lost data, are read from the leader, so the silo can still
+/// serve the tree.
 /// </remarks>
 internal sealed class TreeLog
 {
@@ -22,6 +22,9 @@ internal sealed class TreeLog
 
     // The tree is stale while it waits for a response that was lost, even if the local replica has caught up.
     private static readonly TimeSpan LeaderTimeout = TimeSpan.FromSeconds(3);
+
+    // A read can begin before its disk is known to hang.
+    private static readonly TimeSpan DiskTimeout = TimeSpan.FromSeconds(2);
 
     private readonly PartitionLog _log;
     private readonly ReplicaRegistry _replicas;
@@ -108,21 +111,22 @@ internal sealed class TreeLog
     /// <exception cref="CoordinationUnavailableException">This replica lacks the batches and the leader is unavailable.</exception>
     public async Task<RecordData> ReadAsync(Offset from, int maxBytes)
     {
-        if (from >= _log.HighWatermark)
+        bool hasOthers = _replica is { Row.HasOneCopy: false };
+        if (from >= _log.HighWatermark || (hasOthers && _log.IsDiskStalled))
         {
             return await ReadFromLeaderAsync(from, maxBytes);
         }
         FetchReply reply;
         try
         {
-            reply = await _log.ReadAsync(from, maxBytes);
+            reply = await _log.ReadAsync(from, maxBytes).WaitAsync(hasOthers ? DiskTimeout : Timeout.InfiniteTimeSpan, _time);
         }
-        catch (IOException) when (_replica is { Row.HasOneCopy: false })
+        catch (Exception failure) when (hasOthers && failure is IOException or TimeoutException)
         {
             return await ReadFromLeaderAsync(from, maxBytes);
         }
         return reply.Error == ErrorCode.None ? reply.Data
-            : _replica is { Row.HasOneCopy: false } ? await ReadFromLeaderAsync(from, maxBytes)
+            : hasOthers ? await ReadFromLeaderAsync(from, maxBytes)
             : throw new TreeLogDamagedException($"The log of the znode tree cannot be read at offset {from}: {reply.Message}");
     }
 
