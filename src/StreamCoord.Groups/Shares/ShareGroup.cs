@@ -129,9 +129,13 @@ public sealed class ShareGroup(string groupId)
             }
             stored = new(writer, 0, partitionCount, new ShareHead(end) { Start = end });
         }
-        Change(ShareRecords.Head(partition, stored with { Writer = writer, Version = 0 }));
+        // After a repeated call, the writer's late writes must still count as late.
+        Change(ShareRecords.Head(partition, stored.Writer == writer ? stored : stored with { Writer = writer, Version = 0 }));
         return new(stored.Head, PagesOf(partition).ToDictionary());
     }
+
+    /// <summary>Returns a partition's present writer, or an empty id.</summary>
+    public Guid WriterOf(TopicIdPartition partition) => _heads.GetValueOrDefault(partition)?.Writer ?? Guid.Empty;
 
     /// <summary>Whether a writer has not been fenced.</summary>
     public bool IsWriter(TopicIdPartition partition, Guid writer) => _heads.GetValueOrDefault(partition)?.Writer == writer;

@@ -53,4 +53,9 @@ internal sealed record OpenedShare(
     [property: Id(0)] ErrorCode Error,
     [property: Id(1)] string? Message,
     [property: Id(2)] ShareSnapshot? State = null
-);
+)
+{
+    /// <summary>The id under which the leader must write; null if that is the one it has sent.</summary>
+    [Id(3)]
+    public Guid? Writer { get; init; }
+}

@@ -169,12 +169,13 @@ internal sealed class LedShareGroupGrain(
             {
                 completions = group.Completions;
                 bool isRecreated = group.Followed.GetValueOrDefault(partition.Topic, partition.TopicId) != partition.TopicId;
-                ShareSnapshot? state = group.Open(IdOf(partition), writer, isRecreated ? 0 : start, count);
+                Guid completed = ShareWriters.Complete(writer, group.WriterOf(IdOf(partition)), around.NewId());
+                ShareSnapshot? state = group.Open(IdOf(partition), completed, isRecreated ? 0 : start, count);
                 if (state is not null)
                 {
                     Follow(group, partition.Topic, partition.TopicId);
                 }
-                return new OpenedShare(ErrorCode.None, null, state);
+                return new OpenedShare(ErrorCode.None, null, state) { Writer = state is null ? null : completed };
             },
             (error, message) => new(error, message),
             creates: start is not null

@@ -17,7 +17,8 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
 {
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(100);
 
-    private readonly Guid _writer = Guid.NewGuid();
+    // The coordinator completes it when the state is opened.
+    private Guid _writer = ShareWriters.Propose(Guid.NewGuid());
     private bool _hasEnded;
 
     // The newest durable version, and the write in flight.
@@ -62,6 +63,7 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
             // Share consumers do not expect a coordinator's errors from a fetch.
             ShareException.ThrowIfFailed(opened.Error.IsRetriable() ? ErrorCode.NotLeaderOrFollower : opened.Error, opened.Message);
         }
+        _writer = opened.Writer ?? _writer;
         return opened.State;
     }
 
