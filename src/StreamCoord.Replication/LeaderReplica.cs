@@ -354,7 +354,7 @@ public sealed class LeaderReplica
         }
         Offset from = reply.Outcome == PushOutcome.Diverged ? Offset.Min(plan.From, _log.EndOf(reply.ResumeEpoch)) : plan.From;
         peer.Answered(reply, from, nowMs);
-        peer.NoteEnd(_log.EndOffset, nowMs, mayTrail: _options.CommitsOnMajority);
+        peer.NoteEnd(_log.EndOffset, nowMs);
         if (ShowsLoss(peer, reply))
         {
             // Without this, commits would wait until the replica is refilled or its lag expires.

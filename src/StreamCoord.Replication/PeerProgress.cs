@@ -10,6 +10,10 @@ internal sealed class PeerProgress
     /// <summary>The <see cref="Impairment"/> of a follower whose log is shorter than it was.</summary>
     public const string LostRecords = "its disk has lost records";
 
+    // Together, these cover more than the longest lag that is allowed.
+    private const int SampleIntervalMs = 250;
+    private const int SampleCountMax = 64;
+
     // The numbers of the pushes in flight.
     private readonly HashSet<long> _inFlight = [];
 
@@ -19,9 +23,8 @@ internal sealed class PeerProgress
     // Pushes below this number predate the last rewind, so their outcomes are ignored.
     private long _ignoredBelow;
 
-    // The leader's log end offset at _lastReplyMs. A follower that reaches it counts as caught up at that time.
-    private Offset _endAtLastReply = Offset.None;
-    private long _lastReplyMs;
+    // Earlier ends of the leader's log that the follower has yet to reach, the oldest first. The last is that at the latest reply.
+    private readonly List<(Offset End, long AtMs)> _ends = [];
 
     // Like their properties, but without the renewals of Lease.
     private long? _answeredSentMs;
@@ -173,42 +176,39 @@ internal sealed class PeerProgress
             reply.IsContesting ? "it has committed records that the leader lacks" : "its disk is failing or full",
             dueMs
         );
-        (_endAtLastReply, _lastReplyMs) = (end, nowMs);
+        _ends.Clear();
+        _ends.Add((end, nowMs));
     }
 
     /// <summary>Keeps the follower out of the in-sync set until it has caught up.</summary>
     public void Impair(string reason) => Impairment = reason;
 
     /// <summary>
-    /// Updates the caught-up time if the follower has reached the leader's log end, either the current one or the one at an earlier
-    /// reply.
+    /// A follower that has reached an earlier end of the leader's log counts as caught up at that time. A busy one can stay several
+    /// pushes behind, so the end at the previous reply would not be enough.
     /// </summary>
-    /// <param name="end">The leader's log end offset.</param>
-    /// <param name="nowMs">The monotonic clock.</param>
-    /// <param name="mayTrail">
-    /// False if only the previous reply counts, as in Kafka. If writers do not wait for the follower, it can stay a few pushes behind.
-    /// </param>
-    public void NoteEnd(Offset end, long nowMs, bool mayTrail)
+    public void NoteEnd(Offset end, long nowMs)
     {
-        if (AcknowledgedOffset >= end)
+        if (_ends.Count == SampleCountMax)
         {
-            (CaughtUpMs, Impairment) = (nowMs, null);
+            _ends.RemoveAt(0);
         }
-        else if (_endAtLastReply != Offset.None && AcknowledgedOffset >= _endAtLastReply)
+        else if (_ends is [.., var before, var last] && last.AtMs - before.AtMs < SampleIntervalMs && AcknowledgedOffset < last.End)
         {
-            (CaughtUpMs, Impairment) = (Math.Max(CaughtUpMs, _lastReplyMs), null);
+            _ends.RemoveAt(_ends.Count - 1);
         }
-        else if (_endAtLastReply != Offset.None && mayTrail)
+        _ends.Add((end, nowMs));
+        while (_ends is [var oldest, ..] && AcknowledgedOffset >= oldest.End)
         {
-            return;
+            (CaughtUpMs, Impairment) = (Math.Max(CaughtUpMs, oldest.AtMs), null);
+            _ends.RemoveAt(0);
         }
-        (_endAtLastReply, _lastReplyMs) = (end, nowMs);
     }
 
     // The node has a new data directory, so its earlier acknowledgments no longer apply.
     private void Forget()
     {
         (AcknowledgedOffset, Impairment, Lease, _answeredSentMs, CaughtUpMs) = (Offset.None, null, null, null, long.MinValue);
-        _endAtLastReply = Offset.None;
+        _ends.Clear();
     }
 }

@@ -170,10 +170,13 @@ public sealed class MajorityCommitTests
         Assert.Equal(new Offset(10), leader.HighWatermark);
     }
 
-    [Fact]
-    public void AFollowerThatTrailsSteadily_StaysInSync()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void AFollowerThatTrailsSteadily_StaysInSync(bool commitsOnMajority)
     {
-        LeaderReplica leader = LeadAligned([A, B, C]);
+        LeaderReplica leader = LeadAligned([A, B, C], laggingMax: commitsOnMajority ? 1 : 0);
+        leader.Configure(Options with { CommitsOnMajority = commitsOnMajority });
         for (int end = 20; _nowMs < 4 * Options.LagMsMax; end++)
         {
             _terms[0].End = end;
