@@ -43,7 +43,7 @@ public sealed class PushClassTests
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
         TrioNode leader = trio.Nodes[0];
         Memory.ByteBudget bulk = leader.Context.PushMemory.Of(trio.Nodes[1].Id.Node, DiskClass.Bulk);
-        await bulk.TakeAsync(PushMemory.BytesPerNodeMax);
+        bulk.Return(-PushMemory.BytesPerNodeMax);
 
         Assert.Equal(ErrorCode.None, (await leader.AppendAsync("small")).Error);
         Task<AppendReply> large = leader.AppendAsync(new string('v', 200_000));
@@ -52,6 +52,44 @@ public sealed class PushClassTests
         bulk.Return(PushMemory.BytesPerNodeMax);
 
         Assert.Equal(ErrorCode.None, (await large).Error);
+    }
+
+    [Fact]
+    public async Task ALeader_KeepsItsLease_WhileItsPushWaitsForOtherBulkPushes()
+    {
+        await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
+        TrioNode leader = trio.Nodes[0];
+        Memory.ByteBudget bulk = leader.Context.PushMemory.Of(trio.Nodes[1].Id.Node, DiskClass.Bulk);
+        bulk.Return(-PushMemory.BytesPerNodeMax);
+        Task<AppendReply> large = leader.AppendAsync(new string('v', 200_000));
+        await trio.UntilAsync(() => trio.Nodes[2].Replica.Log.FlushedOffset == new Offset(1));
+
+        trio.Advance(ReplicaTrio.LeaseMs);
+
+        await trio.UntilAsync(() => leader.Replica.CheckRead() is null, tick: true);
+        Assert.Equal(3, leader.Replica.Row.InSync.Members.Count);
+        Assert.Equal(Offset.Zero, trio.Nodes[1].Replica.Log.EndOffset);
+        bulk.Return(PushMemory.BytesPerNodeMax);
+        Assert.Equal(ErrorCode.None, (await large).Error);
+    }
+
+    [Theory]
+    [InlineData(2, 3, 20, BulkPushWindow.BytesMax)]
+    [InlineData(100, 120, 150, BulkPushWindow.BytesMax)]
+    [InlineData(2, 30, 20, BulkPushWindow.BytesMin)]
+    [InlineData(2, 3, 700, BulkPushWindow.BytesMin)]
+    public void TheWindowOfBulkPushes_Grows_UnlessPushesAreDelayed(int aloneMs, int besideBulkMs, int bulkMs, int expectedBytes)
+    {
+        var window = new BulkPushWindow(new ReplicationOptions());
+        window.SmallEnded(sentMs: 0, aloneMs);
+
+        for (long nowMs = 1_000; nowMs < 10_000; nowMs += 20)
+        {
+            window.BulkEnded(1_000_000, nowMs - bulkMs, nowMs, wasLimit: true);
+            window.SmallEnded(nowMs - besideBulkMs, nowMs);
+        }
+
+        Assert.Equal(expectedBytes, window.SizeBytes);
     }
 
     [Fact]

@@ -17,6 +17,8 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     /// <summary>The limit for a follower that catches up. Its pushes must not delay the commits of other partitions for long.</summary>
     private const int CatchUpBytesMax = 256 * 1_024;
 
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromMilliseconds(new ReplicationOptions().HeartbeatMs);
+
     // The nodes with a running send loop; at most one loop per node.
     private readonly ConcurrentDictionary<NodeId, bool> _running = new();
 
@@ -79,6 +81,10 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     /// <summary>Called once for each push that was sent.</summary>
     public void Ended(OutgoingPush push, PushReply? reply)
     {
+        if (reply is not null || push.Class == DiskClass.Bulk)
+        {
+            context.PushMemory.Ended(push, context.Clock.NowMs);
+        }
         context.PushMemory.Of(push.Plan.Node, push.Class).Return(push.SizeBytes);
         LaneOf(push.Plan.Node).End();
         if (reply is null)
@@ -185,7 +191,26 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         PushLane lane = LaneOf(plan.Node);
         DiskClass kind = lane.Begin(replica.IsInternal, isLarge: plan.HasBatches && replica.Log.IsBulkFrom(plan.From));
         ByteBudget memory = context.PushMemory.Of(plan.Node, kind);
-        ReplicaRead read = plan.HasBatches ? await TryReadAsync(term, plan, memory) : new ReplicaRead(RecordData.Empty, []);
+        var read = new ReplicaRead(RecordData.Empty, []);
+        if (plan.HasBatches)
+        {
+            int bytesMax = plan.From < replica.Log.HighWatermark && IsCatchingUp(plan.Node) ? CatchUpBytesMax : PushBytesMax;
+            Task reserved = memory.TakeAsync(bytesMax);
+            if (!reserved.IsCompleted && kind == DiskClass.Bulk)
+            {
+                context.PushMemory.NoteWait(plan.Node);
+                lane.End();
+                if (await RenewUntilAsync(reserved, term, plan) is not { } next)
+                {
+                    memory.Return(bytesMax);
+                    return 0;
+                }
+                lane.Begin(isInternal: false, isLarge: true);
+                plan = next;
+            }
+            await reserved;
+            read = await TryReadAsync(term, plan, memory, bytesMax);
+        }
         bool isReadable = read.Error == ErrorCode.None && (read.Batches.Count > 0 || !plan.HasBatches || plan.IsReset);
         bool skipsTier = plan.IsReset && plan.From > replica.Log.StartOffset;
         byte[]? producers = skipsTier ? await TrySnapshotAsync(plan.From) : null;
@@ -238,16 +263,38 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         }
     }
 
-    // The result's bytes stay reserved.
-    private async Task<ReplicaRead> TryReadAsync(LeaderReplica term, PushPlan plan, ByteBudget memory)
+    // The lease must not wait for the bulk pushes of other partitions, so plans become heartbeats until the memory is reserved. Returns the
+    // plan that is due then, if any.
+    private async Task<PushPlan?> RenewUntilAsync(Task reserved, LeaderReplica term, PushPlan first)
     {
-        bool isCatchingUp = plan.From < replica.Log.HighWatermark && IsCatchingUp(plan.Node);
-        int bytesMax = isCatchingUp ? CatchUpBytesMax : PushBytesMax;
-        await memory.TakeAsync(bytesMax);
+        PushPlan? plan = first;
+        while (plan is not { IsReset: true })
+        {
+            await reserved.WaitAsync(HeartbeatInterval, context.Clock.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            replica.UnderGate(leader => plan ??= leader == term ? leader.PlanPush(first.Node, context.Clock.NowMs) : null);
+            if (reserved.IsCompleted)
+            {
+                break;
+            }
+            if (plan is { IsReset: false })
+            {
+                await MakeAsync(term, plan with { HasBatches = false });
+                plan = null;
+            }
+        }
+        return plan;
+    }
+
+    // Of the reserved bytes, only those of the result stay reserved.
+    private async Task<ReplicaRead> TryReadAsync(LeaderReplica term, PushPlan plan, ByteBudget memory, int bytesMax)
+    {
         var read = new ReplicaRead(RecordData.Empty, []);
         try
         {
-            read = _lastRead?.TryShare(term, plan.From, bytesMax) ?? await ReadToShareAsync(term, plan.From, bytesMax);
+            if (plan.HasBatches)
+            {
+                read = _lastRead?.TryShare(term, plan.From, bytesMax) ?? await ReadToShareAsync(term, plan.From, bytesMax);
+            }
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {

@@ -54,7 +54,7 @@ internal sealed record ReplicaContext(
     /// <summary>The other nodes whose disks are full.</summary>
     public FullDisks FullDisks { get; } = new(Clock);
 
-    public PushMemory PushMemory { get; } = new();
+    public PushMemory PushMemory { get; } = new(new ReplicationOptions());
 
     /// <summary>Schedules the replicas' periodic work.</summary>
     public ReplicaTicks Ticks { get; } = new(Peers, Nodes, Clock);
