@@ -28,6 +28,9 @@ internal sealed class DiskCapacity(TimeSpan start)
     private TimeSpan _blocked;
     private TimeSpan _fastestBlock = TimeSpan.FromSeconds(1);
 
+    // For how long the disk has recently been near its limit.
+    private TimeSpan _strained;
+
     private TimeSpan _advancedTo = start;
     private (TimeSpan From, TimeSpan To)? _lastSpell;
     private TimeSpan? _measuredAt;
@@ -36,7 +39,7 @@ internal sealed class DiskCapacity(TimeSpan start)
     /// <summary>Only a lower bound, unless <see cref="IsMeasured"/>.</summary>
     public long BytesPerSecond => Volatile.Read(ref _bytesPerSecond);
 
-    /// <summary>True if the disk was saturated for some seconds in the last minutes.</summary>
+    /// <summary>True if the disk was near its limit for some seconds in the last minutes.</summary>
     public bool IsMeasured { get; private set; }
 
     /// <summary>True if the kernel's own large requests, such as its read-ahead, take too little time to matter.</summary>
@@ -83,13 +86,16 @@ internal sealed class DiskCapacity(TimeSpan start)
     {
         long rate = (long)(_movedBytes / elapsed.TotalSeconds);
         // Blocks weigh more, because on a saturated disk many appends grow too large for the log.
-        bool isSaturated = _held + (1.5 * _blocked) > 0.7 * elapsed;
+        TimeSpan waited = _held + (1.5 * _blocked);
+        bool isSaturated = waited > 0.7 * elapsed;
         if (isSaturated)
         {
             _lastSpell = (SaturatedFor > TimeSpan.Zero ? _lastSpell!.Value.From : _start, _advancedTo);
         }
         Volatile.Write(ref _bytesPerSecond, Math.Max(rate, isSaturated ? ((3 * _bytesPerSecond) + rate) / 4 : _bytesPerSecond));
-        _measuredAt = isSaturated && SaturatedFor >= 2 * Interval ? _advancedTo : _measuredAt;
+        // Flushes of live segments wait too, and are not counted. So half of the time is enough to show that the limit is near.
+        _strained = waited > elapsed / 2 ? _strained + elapsed : _strained * Math.Max(1 - (elapsed / PauseMax), 0);
+        _measuredAt = waited > elapsed / 2 && _strained >= 2 * Interval ? _advancedTo : _measuredAt;
         IsMeasured = _advancedTo - _measuredAt < Memory;
         IsShortOfBandwidth = IsMeasured && 2 * _appendedBytes / elapsed.TotalSeconds > 0.85 * _bytesPerSecond;
     }

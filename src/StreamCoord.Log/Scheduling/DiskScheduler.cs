@@ -33,6 +33,7 @@ public sealed class DiskScheduler
     private readonly TimeProvider _time;
     private readonly long _started;
     private readonly DiskUsers _users = new();
+    private readonly FlushGroup _flushGroup = new(waitMax: TimeSpan.FromMilliseconds(20));
 
     // Guards the next six fields. Never held during disk I/O.
     private readonly Lock _gate = new();
@@ -101,6 +102,9 @@ public sealed class DiskScheduler
 
     /// <summary>The work items that have run.</summary>
     internal ClassTotals Started { get; } = new();
+
+    /// <summary>Null unless bandwidth is short.</summary>
+    internal FlushGroup? FlushGroup => _capacity.IsShortOfBandwidth ? _flushGroup : null;
 
     /// <summary>Null unless the disk has recently been at its limit.</summary>
     internal long? BytesPerSecond => _capacity.IsMeasured ? _capacity.BytesPerSecond : null;

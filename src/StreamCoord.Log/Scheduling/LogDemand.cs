@@ -37,9 +37,12 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
 
     private DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
 
-    /// <summary>A small write is bulk work too, if it has to wait for a large flush.</summary>
+    /// <summary>
+    /// A small write is bulk work too, if it has to wait for a large flush. So are all writes of a heavy log while bandwidth is short.
+    /// Otherwise, equally heavy logs would keep passing the one that has fallen behind.
+    /// </summary>
     public DiskClaim Write(long sizeBytes, bool flushes) =>
-        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || IsSlow)
+        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || IsSlow || scheduler.MustWriteOnce(_rate))
             ? DiskClaim.BulkAt(_rate.At(scheduler.Now))
             : Prompt;
 

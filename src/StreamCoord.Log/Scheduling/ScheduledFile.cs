@@ -123,7 +123,16 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         long unflushedBytes = unflushed.SizeBytes;
         if (_pages is not null && unflushedBytes > bytesMax)
         {
-            WriteOutInSteps(_pages);
+            FlushGroup? group = unflushedBytes < FlushGroup.FlushBytesMax ? scheduler.FlushGroup : null;
+            group?.Enter();
+            try
+            {
+                WriteOutInSteps(_pages);
+            }
+            finally
+            {
+                group?.Leave();
+            }
         }
         long restBytes = unflushed.Take().SizeBytes;
         TimeSpan started = scheduler.Now;

@@ -113,6 +113,38 @@ public sealed class DiskSchedulerTests
         Assert.Equal(isAtLimit, _scheduler.BytesPerSecond is > 120_000_000 and < 130_000_000);
     }
 
+    [Theory]
+    [InlineData(4, true)]
+    [InlineData(1, false)]
+    public void ADiskThatIsNearItsLimit_IsMeasured_ButIsNoProblem(int slowMs, bool isMeasured)
+    {
+        _scheduler.NoteFlushed(4_096, TimeSpan.FromMilliseconds(1), isBlock: true);
+
+        for (int i = 0; i < 7_000; i++)
+        {
+            _time.Advance(TimeSpan.FromMilliseconds(10));
+            _scheduler.NoteFlushed(500_000, TimeSpan.FromMilliseconds(slowMs), isBlock: true);
+        }
+
+        Assert.Equal((isMeasured, null), (_scheduler.BytesPerSecond is not null, _scheduler.Problem));
+    }
+
+    [Fact]
+    public async Task AFlush_WaitsForOneThatHasStepsLeft_ButNotForever()
+    {
+        (FlushGroup patient, FlushGroup hasty) = (new(TimeSpan.FromHours(1)), new(TimeSpan.FromMilliseconds(1)));
+        Array.ForEach([patient, patient, hasty, hasty], group => group.Enter());
+        var first = new Thread(patient.Leave) { IsBackground = true };
+
+        first.Start();
+        await Poll.UntilAsync(() => first.ThreadState.HasFlag(ThreadState.WaitSleepJoin));
+        hasty.Leave();
+        Assert.True(first.IsAlive);
+        patient.Leave();
+
+        await Poll.UntilAsync(() => !first.IsAlive);
+    }
+
     [Fact]
     public void AFewRequestsThatHang_AreNotTakenForTheLimit()
     {
