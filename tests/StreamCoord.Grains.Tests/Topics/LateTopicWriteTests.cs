@@ -1,11 +1,36 @@
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Tests.Topics;
 
 public sealed class LateTopicWriteTests
 {
+    [Fact]
+    public async Task AnAutomaticCreation_ThatComesSecond_GetsTheFirstOnesTopic()
+    {
+        await using TreeSilo silo = await GroupSilo.StartAsync();
+        ITopicGrain topic = silo.Grains.GetGrain<ITopicGrain>("t");
+        await topic.Describe();
+        (TopicId first, NodeId self) = (TopicId.NewId(), silo.Services.GetRequiredService<IClusterNodes>().Self);
+        await silo
+            .Services.GetRequiredService<TopicStore>()
+            .CreateAsync(
+                "t",
+                first,
+                [
+                    [self],
+                ],
+                new Dictionary<string, string>()
+            );
+
+        TopicReply reply = await topic.DescribeOrCreate();
+
+        Assert.Equal((ErrorCode.None, first), (reply.Error, reply.Topic?.TopicId));
+    }
+
     [Fact]
     public async Task AWriteForADeletedTopic_SparesTheNextOneOfThatName()
     {

@@ -136,7 +136,16 @@ internal sealed partial class TopicGrain(
             return Describe();
         }
         var defaults = new CreateTopicRequest(null, null, new Dictionary<string, string>(), ValidateOnly: false);
-        return ChangeAsync(async () => WithDefaults(_topic is null ? await CreateAsync(defaults) : TopicReply.Done(_topic)));
+        return ChangeAsync(async () =>
+        {
+            TopicReply reply = _topic is null ? await CreateAsync(defaults) : TopicReply.Done(_topic);
+            // Another activation was first. Its topic is what the caller wants.
+            return WithDefaults(
+                reply.Error != ErrorCode.TopicAlreadyExists ? reply
+                : _topic is not null ? TopicReply.Done(_topic)
+                : TopicReply.Refused(ErrorCode.LeaderNotAvailable, $"Topic '{Name}' is being created. Try again.")
+            );
+        });
     }
 
     public Task<TopicReply> Create(CreateTopicRequest request)
