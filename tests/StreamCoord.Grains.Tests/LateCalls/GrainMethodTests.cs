@@ -14,7 +14,8 @@ public sealed class GrainMethodTests
         ["It releases the jobs of a member that has left."] = "IQueueGrain.Release",
         ["Its sender begins a new epoch if the response is missing."] =
             "IPartitionGrain.WriteMarker INodeDeletionsGrain.WriteMarker INodeDeletionsGrain.WriteDeferredMarker",
-        ["A leader's epoch or a term fences it."] = "IReplicaService IMirrorTaskGrain",
+        ["A leader's epoch fences it."] = "IReplicaService",
+        ["It names the zxid of the mirror's state."] = "IMirrorTaskGrain",
         ["It belongs to a connection, which its sender ends if the response is missing."] = "IZNodeClientGrain",
         ["It names the id of a topic, a backup or a copy."] =
             "IDeadLetterGrain ISharePartitionGrain.Change ILedRestoreGrain IBackupNodeGrain.KeepMaintenanceAway INodeTierReplicasGrain "

@@ -31,7 +31,6 @@ internal sealed partial class Backups(
     /// <inheritdoc/>
     public async Task<BackupReply> BeginAsync()
     {
-        var id = Guid.NewGuid();
         BackupReply? refusal = null;
         for (int attempt = 1; attempt <= AttemptsMax; attempt++)
         {
@@ -39,7 +38,8 @@ internal sealed partial class Backups(
             {
                 // Open every log now, so that none has to be opened while appends are paused.
                 PartitionCuts before = await ends.FindAsync();
-                BackupReply reply = await TakeAsync(id, before);
+                // With the same id, an earlier attempt's late calls could hide that the pause was interrupted.
+                BackupReply reply = await TakeAsync(Guid.NewGuid(), before);
                 if (reply.Error is ErrorCode.None or ErrorCode.ConcurrentTransactions)
                 {
                     return reply;

@@ -31,6 +31,9 @@ internal sealed class MirrorStore
     /// <summary>True once the memory may differ from the znodes. The mirror must then be opened again.</summary>
     public bool IsStale { get; private set; }
 
+    /// <summary>The last write, which is later than all those of earlier owners.</summary>
+    public long WrittenZxid { get; private set; }
+
     private string Path => $"{Root}/{Name}";
 
     public static async Task CreateAsync(ServiceTree tree, string name, StoredMirror mirror)
@@ -113,7 +116,8 @@ internal sealed class MirrorStore
     {
         try
         {
-            Require(await _tree.RequestAsync(ZNodeCaller.Service, _version.Guard(Path, write)));
+            ZNodeReply reply = Require(await _tree.RequestAsync(ZNodeCaller.Service, _version.Guard(Path, write)));
+            WrittenZxid = Math.Max(WrittenZxid, reply.Zxid.Value);
         }
         catch
         {

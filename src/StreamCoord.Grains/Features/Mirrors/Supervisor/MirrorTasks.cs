@@ -31,7 +31,8 @@ internal sealed class MirrorTasks(MirrorStore store, MirrorServices services)
         var orders = new MirrorOrders(
             source,
             store.Mirror.Settings.BytesPerSecond ?? 0,
-            [.. store.Topics.Values.Select(topic => OrderOf(topic, metadata))]
+            [.. store.Topics.Values.Select(topic => OrderOf(topic, metadata))],
+            store.WrittenZxid
         );
         List<Task> sent = [];
         foreach (NodeId node in services.Nodes.WithGrain(services.Manifests, MirrorTaskGrain.TypeName).Except(_calls.Keys).ToArray())

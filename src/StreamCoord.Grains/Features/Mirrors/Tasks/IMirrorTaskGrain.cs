@@ -11,12 +11,13 @@ internal interface IMirrorTaskGrain : IGrainWithStringKey
     Task<MirrorReport> Follow(MirrorOrders orders);
 }
 
-/// <summary>The source is null if the task must not contact it.</summary>
+/// <summary>The source is null if the task must not contact it. The zxid is that of the mirror's state; 0 from an older silo.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirrorOrders")]
 internal sealed record MirrorOrders(
     [property: Id(0)] MirrorSource? Source,
     [property: Id(1)] long BytesPerSecond,
-    [property: Id(2)] MirrorTopicOrder[] Topics
+    [property: Id(2)] MirrorTopicOrder[] Topics,
+    [property: Id(3)] long Zxid
 );
 
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirrorTopicOrder")]

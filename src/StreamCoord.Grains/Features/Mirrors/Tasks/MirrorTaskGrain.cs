@@ -23,6 +23,7 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
     private readonly List<MirrorWarning> _warnings = [];
     private MirrorSource? _source;
     private KafkaCluster? _cluster;
+    private long _newestZxid;
 
     private string Name => field ??= NodeKey.Parse(this.GetPrimaryKeyString()).Key;
 
@@ -42,6 +43,12 @@ internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, 
 
     public async Task<MirrorReport> Follow(MirrorOrders orders)
     {
+        // A late order could seal or truncate a topic that has been resynced since.
+        if (orders.Zxid > 0 && orders.Zxid < _newestZxid)
+        {
+            return new MirrorReport([], []);
+        }
+        _newestZxid = Math.Max(_newestZxid, orders.Zxid);
         if (orders.Source != _source)
         {
             Assign([], 0);
