@@ -60,7 +60,12 @@ internal abstract class CoordinatorPartitions<TTerm>(
             {
                 led.Add(partition);
                 // The row can name this node although its disk was replaced, or another has taken over. Its empty log then proves nothing.
-                if (await replica.HasRecordsAsync() || (replica.Row.LeaderNode is not null && replica.FindTerm()?.HoldsLease != true))
+                // Opening a log on a stalled disk would never end.
+                if (
+                    replica.Log is { IsDiskStalled: true, KnownSizeBytes: null }
+                    || await replica.HasRecordsAsync()
+                    || (replica.Row.LeaderNode is not null && replica.FindTerm()?.HoldsLease != true)
+                )
                 {
                     used.Add(all[partition]);
                 }

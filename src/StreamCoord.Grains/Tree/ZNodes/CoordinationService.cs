@@ -107,18 +107,19 @@ internal sealed class CoordinationService(
     }
 
     /// <inheritdoc/>
-    public async Task<TreeDescription> DescribeAsync()
+    public Task<TreeDescription> DescribeAsync()
     {
-        long logBytes = await log.MeasureAsync();
         lock (feed.Tree.Gate)
         {
-            return new TreeDescription(
-                feed.Tree.NodeCount,
-                feed.Tree.EphemeralCount,
-                feed.Tree.Sessions.Count,
-                feed.Tree.WatchCount,
-                feed.Tree.DataBytes,
-                logBytes
+            return Task.FromResult(
+                new TreeDescription(
+                    feed.Tree.NodeCount,
+                    feed.Tree.EphemeralCount,
+                    feed.Tree.Sessions.Count,
+                    feed.Tree.WatchCount,
+                    feed.Tree.DataBytes,
+                    log.SizeBytes
+                )
             );
         }
     }

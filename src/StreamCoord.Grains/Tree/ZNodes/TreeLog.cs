@@ -103,8 +103,8 @@ internal sealed class TreeLog
     /// <summary>True if a transaction that ended at an offset was given up, and the log has another in its place.</summary>
     public bool HasReplaced(Zxid zxid, Offset end) => end > Offset.Zero && UncleanEpochs.IsBetween(zxid.Epoch, _log.EpochBefore(end));
 
-    /// <summary>Returns the log's size on disk, in bytes.</summary>
-    public async Task<long> MeasureAsync() => (await _log.MeasureAsync()).SizeBytes;
+    /// <summary>The log's size. It does not ask the disk, which may hang.</summary>
+    public long SizeBytes => _log.KnownSizeBytes ?? 0;
 
     /// <summary>Reads whole batches from an offset; empty at the log end. The caller disposes the result.</summary>
     /// <exception cref="TreeLogDamagedException">The batches are corrupt and this is the only replica.</exception>
