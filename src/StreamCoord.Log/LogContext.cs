@@ -3,6 +3,7 @@ using StreamCoord.Clocks;
 using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.WriteAhead;
 
 namespace StreamCoord.Log;
 
@@ -18,7 +19,7 @@ namespace StreamCoord.Log;
 /// <param name="Pause">Pauses maintenance during backups.</param>
 /// <param name="LimitOpenFiles">Closes other logs if the process is nearing its file limit.</param>
 internal sealed record LogContext(
-    ILogDisk Disk,
+    WriteAheadDisk Disk,
     LogIo Io,
     LogOptions Options,
     TimeProvider Time,

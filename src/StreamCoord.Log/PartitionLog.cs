@@ -324,8 +324,7 @@ public sealed partial class PartitionLog
     /// Continues at a later offset, which the log is known to have reached. The offsets in between count as damage. Durable on completion.
     /// Call it before <see cref="BeginEpochAsync"/>.
     /// </summary>
-    public Task SkipLostAsync(Offset end) =>
-        _context.Io.Appends.RunAsync(() =>
+    public Task SkipLostAsync(Offset end) => _context.Io.Appends.RunAsync(Demand.Prompt, () =>
         {
             using (Writer.Enter())
             {
@@ -347,8 +346,7 @@ public sealed partial class PartitionLog
     /// Begins to serve as leader in an epoch, which must be newer than any in the log. The caller holds the partition's leadership in
     /// that epoch.
     /// </summary>
-    public Task BeginEpochAsync(LeaderEpoch epoch) =>
-        _context.Io.Appends.RunAsync(() =>
+    public Task BeginEpochAsync(LeaderEpoch epoch) => _context.Io.Appends.RunAsync(Demand.Prompt, () =>
         {
             using (Writer.Enter())
             {
@@ -565,12 +563,12 @@ public sealed partial class PartitionLog
         IsRemote(from) ? TierSearch.FindTimestampAsync(this, from) : _context.Io.Reads.RunAsync(() => _queries.FindTimestamp(from));
 
     /// <summary>Durably raises the start offset, to the high watermark for <see cref="Offset.None"/>.</summary>
-    public Task<DeleteRecordsReply> DeleteRecordsAsync(Offset before) => _context.Io.Appends.RunAsync(() => DeleteRecords(before));
+    public Task<DeleteRecordsReply> DeleteRecordsAsync(Offset before) =>
+        _context.Io.Appends.RunAsync(Demand.Prompt, () => DeleteRecords(before));
 
     /// <summary>Raises the start offset to the leader's, capped at the high watermark. Never lowers it.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    public Task RaiseStartOffsetAsync(Offset start) =>
-        _context.Io.Appends.RunAsync(() =>
+    public Task RaiseStartOffsetAsync(Offset start) => _context.Io.Appends.RunAsync(Demand.Prompt, () =>
         {
             using (Writer.Enter())
             {
@@ -587,8 +585,7 @@ public sealed partial class PartitionLog
     /// Truncates the log to an offset, rounded down to a batch boundary; durable on completion. In-flight appends are rejected and the log
     /// needs a new epoch.
     /// </summary>
-    public Task TruncateAsync(Offset end) =>
-        _context.Io.Appends.RunAsync(() =>
+    public Task TruncateAsync(Offset end) => _context.Io.Appends.RunAsync(Demand.Prompt, () =>
         {
             using (Writer.Enter())
             {
@@ -598,16 +595,13 @@ public sealed partial class PartitionLog
         });
 
     /// <summary>Rolls the active segment so that it can be compacted. No effect if it is empty.</summary>
-    public Task RollAsync() =>
-        _context.Io.Appends.RunAsync(() =>
-            UnderLock(log =>
+    public Task RollAsync() => _context.Io.Appends.RunAsync(Demand.Prompt, () => UnderLock(log =>
             {
                 if (log.Segments.Length > 0)
                 {
                     GuardDisk(log.FlushedOffset, log.Roll);
                 }
-            })
-        );
+            }));
 
     /// <summary>Returns the leader epoch history.</summary>
     public Task<IReadOnlyList<EpochStart>> ReadEpochsAsync() => _context.Io.Reads.RunAsync(() => EnsureOpen().Epochs.Entries);
@@ -621,7 +615,7 @@ public sealed partial class PartitionLog
 
     /// <summary>Returns the known idempotent producers, ordered by id.</summary>
     public Task<IReadOnlyList<ProducerDescription>> ReadProducersAsync() =>
-        _context.Io.Appends.RunAsync<IReadOnlyList<ProducerDescription>>(() =>
+        _context.Io.Appends.RunAsync<IReadOnlyList<ProducerDescription>>(Demand.Prompt, () =>
         {
             using (Writer.Enter())
             {
@@ -659,8 +653,7 @@ public sealed partial class PartitionLog
     /// Makes everything durable and closes the files; appends that wait for a commit are refused. The log opens again when it is used
     /// again.
     /// </summary>
-    public Task CloseAsync() =>
-        _context.Io.Appends.RunAsync(() =>
+    public Task CloseAsync() => _context.Io.Appends.RunAsync(Demand.Prompt, () =>
         {
             using (Writer.Enter())
             {
@@ -813,6 +806,8 @@ public sealed partial class PartitionLog
     /// <summary>Runs an action under the lock and publishes the resulting offsets. Any I/O thread.</summary>
     internal void UnderLock(Action<OpenLog> action)
     {
+        // Appends wait for the lock, so its holder must not wait for the steps of bulk work.
+        using DiskWork.Scope scope = DiskWork.As(Demand.Prompt.Class);
         using (Writer.Enter())
         {
             OpenLog log = EnsureOpen();

@@ -7,7 +7,7 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
     /// <summary>See <see cref="PartitionLog.FollowAsync"/>.</summary>
     public Task FollowAsync(FollowedChange change)
     {
-        var work = new PendingFollow(this, change) { Claim = owner.Demand.Write(change.Batches.Length, change.MustFlush) };
+        var work = new PendingFollow(this, change) { Claim = owner.Demand.Follow(change.Batches.Length, change.MustFlush) };
         owner.Demand.NoteWriter(client: null, change.Batches.Length);
         bool isPlainAppend = change.BeginAt == Offset.None && change.CutTo == Offset.None;
         bool isInRound = change.MustFlush && isPlainAppend && owner.FitsRound(change.Batches.Length);

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Space;
 using StreamCoord.Partitions;
 
@@ -91,7 +92,7 @@ internal sealed class KeyRunKeeper
     {
         try
         {
-            while (await _context.Io.Flushes.RunAsync(TrySaveOldest).ConfigureAwait(false) is { } next)
+            while (await _context.Io.Flushes.RunAsync(DiskClaim.Bulk, TrySaveOldest).ConfigureAwait(false) is { } next)
             {
                 await next.ConfigureAwait(false);
             }

@@ -30,6 +30,10 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
     /// <summary>Carries out a plan.</summary>
     public void Run(CompactionPlan plan)
     {
+        foreach (Segment segment in plan.Candidates)
+        {
+            context.Disk.PrepareRemoval(segment);
+        }
         _cleaner.UseAborted(AbortedSearch.RangesFrom(log, Offset.Zero));
         long bytesBefore = log.SizeBytes;
         Offset mappedTo = MapKeys(plan);

@@ -39,7 +39,13 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
             bool hasDeletedFiles = RemoveDeletedFiles(log);
             owner.UnderLock(open => open.Producers.Expire(context.Options.ProducerIdExpirationMs, _now));
             LearnTimes(log);
-            owner.UnderLock(open => ApplyRetention(open, hasDeletedFiles));
+            Segment[] covered = [];
+            owner.UnderLock(open => covered = ApplyRetention(open, hasDeletedFiles, mayDefer: true));
+            if (covered.Length > 0)
+            {
+                Array.ForEach(covered, context.Disk.PrepareRemoval);
+                owner.UnderLock(open => ApplyRetention(open, hasDeletedFiles, mayDefer: false));
+            }
             if (_isDiskFull)
             {
                 RemoveDeletedFiles(log);
@@ -131,7 +137,8 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         }
     }
 
-    private void ApplyRetention(OpenLog log, bool hasDeletedFiles)
+    // Returns the due segments that are in the write-ahead log, if it has deferred the deletion because of them.
+    private Segment[] ApplyRetention(OpenLog log, bool hasDeletedFiles, bool mayDefer)
     {
         RollForTier(log);
         // The log may have been reopened since its timestamps were loaded outside the lock.
@@ -147,11 +154,15 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         owner.UnchangedSegments = count == 0 && !hasDeletedFiles && !CompactsHere ? facts : null;
         if (count == 0)
         {
-            return;
+            return [];
         }
         if (count == log.Segments.Length)
         {
             log.Roll();
+        }
+        if (mayDefer && Array.FindAll(log.Segments[..count], context.Disk.IsCovered) is [_, ..] covered)
+        {
+            return covered;
         }
         long sizeBytes = facts.Take(count).Sum(segment => segment.SizeBytes);
         log.DeleteOldest(count, _now.NowMs, staysReadable);
@@ -159,6 +170,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         {
             LogRetained(context.Logger, log.Label, count, sizeBytes, log.StartOffset);
         }
+        return [];
     }
 
     // While the oldest records are only in the tier, the leader applies the total retention there.

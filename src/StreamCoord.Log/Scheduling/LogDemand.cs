@@ -33,18 +33,25 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     /// <summary>True if even a small write would wait for bulk work, and so must not hold up other logs.</summary>
     public bool IsSlow => _isLockedForBulk || MustFlush;
 
-    private bool HasMuch => _unflushedBytes > DiskScheduler.LiveFlushBytesMax;
+    /// <summary>The claim of work that appends wait for.</summary>
+    public DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
 
-    private DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
+    private bool HasMuch => _unflushedBytes > DiskScheduler.LiveFlushBytesMax;
 
     /// <summary>
     /// A small write is bulk work too, if it has to wait for a large flush. So are all writes of a heavy log while bandwidth is short.
     /// Otherwise, equally heavy logs would keep passing the one that has fallen behind.
     /// </summary>
     public DiskClaim Write(long sizeBytes, bool flushes) =>
-        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || IsSlow || scheduler.MustWriteOnce(_rate))
+        IsBulkWrite(sizeBytes, flushes) || (!owner.RequiresEpoch && scheduler.MustWriteOnce(_rate))
             ? DiskClaim.BulkAt(_rate.At(scheduler.Now))
             : Prompt;
+
+    /// <summary>
+    /// A push goes before this silo's own heavy producers, because its leader's lease waits for it. A small one shares its call with the
+    /// pushes of other partitions, so its rate does not count.
+    /// </summary>
+    public DiskClaim Follow(long sizeBytes, bool flushes) => IsBulkWrite(sizeBytes, flushes) ? DiskClaim.Bulk : Prompt;
 
     /// <summary>A read is bulk work if it starts well before the log's end, unless a commit waits for it.</summary>
     public DiskClaim Read(Offset from) => !owner.RequiresEpoch && from < owner.HighWatermark && IsBulkFrom(from) ? DiskClaim.Bulk : Prompt;
@@ -77,6 +84,9 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
 
     /// <summary>Counts a read that could not be served from the page cache at once.</summary>
     public void NoteReader(long sizeBytes) => NoteUser("reads of", client: null, sizeBytes);
+
+    private bool IsBulkWrite(long sizeBytes, bool flushes) =>
+        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || IsSlow);
 
     private void NoteUser(string verb, string? client, long sizeBytes)
     {

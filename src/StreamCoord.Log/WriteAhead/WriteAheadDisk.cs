@@ -69,6 +69,12 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
 
     public VolumeSize MeasureVolume(string path) => disk.MeasureVolume(path);
 
+    /// <summary>True if renaming or deleting a segment would wait for a checkpoint.</summary>
+    public bool IsCovered(Segment segment) => wal.Segments.Contains(NameOf(segment.LogPath), isDirectory: false);
+
+    /// <summary>Runs that checkpoint ahead for a finished segment, so that no appends wait for it under the log's lock.</summary>
+    public void PrepareRemoval(Segment segment) => wal.UncoverSlowly(NameOf(segment.LogPath));
+
     private static bool IsSegment(string path) => path.EndsWith(SegmentFileName.LogSuffix, StringComparison.Ordinal);
 
     private string NameOf(string path) => Path.GetRelativePath(directory, path);

@@ -176,6 +176,15 @@ internal sealed partial class WriteAheadLog : IDisposable
         }
     }
 
+    /// <summary>Like <see cref="Uncover"/>, but at the usual pace of a checkpoint. For callers that hold up nothing else.</summary>
+    public void UncoverSlowly(string name)
+    {
+        if (Segments.Contains(name, isDirectory: false))
+        {
+            CheckpointWhileCovered(name, isDirectory: false);
+        }
+    }
+
     /// <summary>Flushes the segments and deletes the files. If that fails, they stay for the next process.</summary>
     public void Dispose()
     {
@@ -267,18 +276,23 @@ internal sealed partial class WriteAheadLog : IDisposable
         Interlocked.Increment(ref _waitingCount);
         try
         {
-            lock (_checkpointing)
-            {
-                while (Segments.Contains(name, isDirectory))
-                {
-                    Invariant.Holds(_halves.Length > 0);
-                    Checkpoint();
-                }
-            }
+            CheckpointWhileCovered(name, isDirectory);
         }
         finally
         {
             Interlocked.Decrement(ref _waitingCount);
+        }
+    }
+
+    private void CheckpointWhileCovered(string name, bool isDirectory)
+    {
+        lock (_checkpointing)
+        {
+            while (Segments.Contains(name, isDirectory))
+            {
+                Invariant.Holds(_halves.Length > 0);
+                Checkpoint();
+            }
         }
     }
 

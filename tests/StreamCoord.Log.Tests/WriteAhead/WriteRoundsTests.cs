@@ -30,6 +30,36 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     public ValueTask DisposeAsync() => _harness.DisposeAsync();
 
     [Theory]
+    [InlineData("delete", "retention.ms")]
+    [InlineData("compact", "max.compaction.lag.ms")]
+    public async Task Maintenance_WaitsForItsCheckpoint_WithoutTheLogsLock(string policy, string limit)
+    {
+        await _harness.DisposeAsync();
+        _harness = await LogHarness.StartAsync(
+            options: new LogOptions
+            {
+                AppendThreads = 1,
+                WalFlushesMin = 1,
+                MaintenanceBytesPerSecond = 0,
+            },
+            configs: [("cleanup.policy", policy), (limit, "100")]
+        );
+        PartitionLog[] others = await OpenAsync(30, leads: true);
+        await Task.WhenAll(others.Select(log => WriteAsync(log, leads: true)));
+        await _harness.AppendAsync(_harness.Record("is covered", "key"));
+        _harness.Time.Advance(TimeSpan.FromMilliseconds(200));
+        Thread maintenance = await _harness.Io.Maintenance.RunAsync(() => Thread.CurrentThread);
+        int unlockedCount = 0;
+        _harness.Simulated.OnFlush = () =>
+            Interlocked.Add(ref unlockedCount, Thread.CurrentThread == maintenance && !_harness.Log.Writer.IsHeld ? 1 : 0);
+
+        await _harness.Log.MaintainAsync();
+
+        Assert.InRange(unlockedCount, others.Length, int.MaxValue);
+        Assert.InRange((await _harness.ReadAllAsync()).Count, 0, 1);
+    }
+
+    [Theory]
     [InlineData(true, WriteRounds.WritesMax, 1)]
     [InlineData(false, WriteRounds.WritesMax, 1)]
     [InlineData(true, WriteRounds.WritesMax + 1, 2)]
@@ -270,7 +300,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         }
     }
 
-    private static RecordData Batch(int valueBytes = 5) => TestRecord.Batch([new TestRecord(null, new string('v', valueBytes), 0)]);
+    private static RecordData Batch(int valueBytes = 5) => TestRecord.Batch([new TestRecord("key", new string('v', valueBytes), 0)]);
 
     // Appends as the Kafka gateway does. Returns the thread that delivers the result.
     private static Task<Thread> FindResumerAsync(PartitionLog log, RecordData batch) =>
@@ -313,8 +343,8 @@ public sealed class WriteRoundsTests : IAsyncLifetime
 
     private async Task<PartitionLog[]> OpenAsync(int count, bool leads)
     {
-        await _harness.AppendAsync(_harness.Record("creates the segment"));
-        await _harness.AppendAsync(_harness.Record("starts the write-ahead log"));
+        await _harness.AppendAsync(_harness.Record("creates the segment", "key"));
+        await _harness.AppendAsync(_harness.Record("starts the write-ahead log", "key"));
         await _harness.Io.Flushes.RunAsync(() => { });
         PartitionLog[] logs = [.. Enumerable.Range(1, count).Select(_harness.LogOf)];
         foreach (PartitionLog log in logs)
