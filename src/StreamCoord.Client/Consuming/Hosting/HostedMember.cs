@@ -115,6 +115,8 @@ internal sealed class HostedMember(
     // Throws to leave the position at the record.
     private async ValueTask<bool> HandleAsync(PartitionCursor cursor, ConsumedRecord record, LetterWriter letters)
     {
+        // The turn's token learns of a shutdown only later, on another thread.
+        shutdown.Draining.ThrowIfCancellationRequested();
         // A cursor keeps its fetch, so after a failure it returns the same record.
         _failing.TryGetValue(cursor, out Failing? failing);
         if (await runs.TryAsync(record, handler => call(handler, record, shutdown.Aborting)).ConfigureAwait(false) is { } failure)
