@@ -53,6 +53,7 @@ public sealed class SupportTableTests(SiloFixture fixture)
           assignments or a custom assignor's user data.
         - Groups can configure `consumer.session.timeout.ms` and `consumer.heartbeat.interval.ms`. Assignments are computed at
           once, so `consumer.assignment.interval.ms` and `consumer.assignor.offload.enable` have no effect.
+        - Heartbeat responses [repeat a changed assignment](../adr/0066-a-late-call-is-harmless.md) until the member reports it.
         - [Share groups](../queues.md#differences-from-kafka) and [streams groups](../kafka-streams.md) have their own pages.
         - With KIP-890, a producer whose transaction has timed out aborts it and continues; a commit gets INVALID_TXN_STATE.
           In the older flow, it is fenced.
