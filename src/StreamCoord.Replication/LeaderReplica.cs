@@ -582,8 +582,19 @@ public sealed class LeaderReplica
         && (
             peer.IsUnreachable
                 ? KeepsSilentFollower(nowMs)
-                : peer.CaughtUpMs >= nowMs - _options.LagMsMax || WaitsForAnotherToLeave(peer, nowMs)
+                : peer.CaughtUpMs >= nowMs - _options.LagMsMax || WaitsForAnotherToLeave(peer, nowMs) || IsBusyAndNeeded(member, nowMs)
         );
+
+    // When all disks are busy, all followers can lag. Below the minimum, writes would fail instead of wait, so the fastest ones stay.
+    private bool IsBusyAndNeeded(ReplicaId member, long nowMs) =>
+        InSync
+            .Members.Select(ProgressOf)
+            .OfType<PeerProgress>()
+            .Where(peer => !peer.IsUnreachable && !peer.IsImpaired)
+            .Where(peer => peer.CaughtUpMs >= nowMs - _options.LagMsMax || peer.AdvancedMs >= nowMs - (_options.LagMsMax / 2))
+            .OrderByDescending(peer => peer.AcknowledgedOffset.Value)
+            .Take(_options.InSyncMin - 1)
+            .Contains(ProgressOf(member));
 
     // A follower may have records of an earlier leader, so no commit passes it until it has replied. It leaves if it takes too long.
     private bool HoldsBackMajority(ReplicaId member, PeerProgress peer, long nowMs) =>

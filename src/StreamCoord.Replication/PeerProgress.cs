@@ -76,6 +76,9 @@ internal sealed class PeerProgress
         set => _caughtUpMs = value;
     }
 
+    /// <summary>When the follower last acknowledged further records.</summary>
+    public long AdvancedMs { get; private set; } = long.MinValue;
+
     /// <summary>True if the node was declared dead and has not replied since.</summary>
     public bool IsUnreachable { get; set; }
 
@@ -156,6 +159,7 @@ internal sealed class PeerProgress
         }
         if (reply.Outcome == PushOutcome.Accepted)
         {
+            AdvancedMs = AcknowledgedOffset != Offset.None && reply.AcknowledgedOffset > AcknowledgedOffset ? nowMs : AdvancedMs;
             (IsProbing, AcknowledgedOffset) = (false, Offset.Max(AcknowledgedOffset, reply.AcknowledgedOffset));
             // A reset without batches has not advanced it, and would be sent again and again.
             NextOffset = Offset.Max(NextOffset, reply.AcknowledgedOffset);

@@ -186,6 +186,26 @@ public sealed class MajorityCommitTests
         }
     }
 
+    [Fact]
+    public void OfTwoBusyFollowersThatLag_TheFasterStays_WhileItAdvances()
+    {
+        LeaderReplica leader = LeadAligned([A, B, C]);
+        leader.Configure(Options with { InSyncMin = 2 });
+        _terms[0].End = 1_000;
+        for (int end = 20; _nowMs < 4 * Options.LagMsMax; end++)
+        {
+            Answer(leader, B, end - 5);
+            Answer(leader, C, end);
+        }
+
+        InSyncChange change = leader.ProposeChange(_nowMs)!;
+        Assert.Equal([A, C], change.Members);
+        leader.TableSays(leader.Epoch, change.Result);
+
+        Assert.Null(leader.ProposeChange(_nowMs));
+        Assert.Equal([A], leader.ProposeChange(_nowMs + Options.LagMsMax)!.Members);
+    }
+
     private LeaderReplica Lead(ReplicaId[] inSync, int laggingMax = 1, int epoch = 5) =>
         new(
             A,
