@@ -44,6 +44,11 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
             if (covered.Length > 0)
             {
                 Array.ForEach(covered, context.Disk.PrepareRemoval);
+                // That can take seconds, in which a backup may have begun, or the retention may have been raised.
+                if (context.Pause.IsOn || !ReferenceEquals(owner.Config, _config))
+                {
+                    return;
+                }
                 owner.UnderLock(open => ApplyRetention(open, hasDeletedFiles, mayDefer: false));
             }
             if (_isDiskFull)
