@@ -92,6 +92,9 @@ public sealed class DiskScheduler
         }
     }
 
+    /// <summary>The threads on which files are read ahead, if any.</summary>
+    internal IoThreads? Loaders { get; init; }
+
     internal TimeSpan Now => _time.GetElapsedTime(_started);
 
     /// <summary>The bytes that were flushed, or read from the device.</summary>

@@ -1,11 +1,12 @@
 using System.Runtime.InteropServices;
+using StreamCoord.Log.Keys;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Scheduling;
 
-/// <summary>A disk whose writable files are <see cref="ScheduledFile"/>s.</summary>
+/// <summary>A disk whose writable files and key runs are <see cref="ScheduledFile"/>s.</summary>
 internal sealed class ScheduledDisk(ILogDisk disk, DiskScheduler scheduler) : ILogDisk
 {
     // By path, because a checkpoint flushes a segment through a handle of its own. Guarded by its own monitor.
@@ -34,7 +35,10 @@ internal sealed class ScheduledDisk(ILogDisk disk, DiskScheduler scheduler) : IL
         return new ScheduledFile(file, kind, scheduler, range, () => Release(path, range));
     }
 
-    public ILogFile OpenRead(string path) => disk.OpenRead(path);
+    public ILogFile OpenRead(string path) =>
+        path.EndsWith(KeyRunLayout.Suffix, StringComparison.Ordinal)
+            ? new ScheduledFile(disk.OpenRead(path), FileKind.KeyRun, scheduler, new UnflushedRange(scheduler), closed: static () => { })
+            : disk.OpenRead(path);
 
     public bool Exists(string path) => disk.Exists(path);
 

@@ -9,12 +9,13 @@ internal enum FileKind
 {
     Other,
     Segment,
+    KeyRun,
     WriteAhead,
 }
 
 /// <summary>
-/// A file whose large flushes, and a segment whose bulk reads, reach the device in the steps of a <see cref="DiskScheduler"/>. Without
-/// <see cref="ILogFile.Pages"/>, its flushes are only counted.
+/// A file whose large flushes, and a segment or key run whose bulk reads, reach the device in the steps of a <see cref="DiskScheduler"/>.
+/// Without <see cref="ILogFile.Pages"/>, its flushes are only counted.
 /// </summary>
 internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler scheduler, UnflushedRange unflushed, Action closed)
     : ILogFile
@@ -26,6 +27,10 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
     private const int FlushBytesMin = 32 * 1024;
 
     private readonly IFilePages? _pages = file.Pages;
+    private readonly bool _schedulesReads = kind is FileKind.Segment or FileKind.KeyRun;
+
+    // Null until bulk work reads from the device. A race only forgets one read.
+    private Prefetch? _prefetch;
 
     // What the kernel was last told. A race only repeats a call, or delays it.
     private bool _readsAhead = true;
@@ -45,6 +50,7 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         ChooseReadAhead();
         if (!IsOnDevice(position, buffer.Length))
         {
+            _prefetch?.NoteHit(position, buffer.Length);
             return file.Read(buffer, position);
         }
         if (DiskWork.Current != DiskClass.Bulk)
@@ -53,13 +59,16 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
             scheduler.NoteMoved(readBytes);
             return readBytes;
         }
+        if (!_readsAhead && scheduler.Loaders is { } loaders)
+        {
+            (_prefetch ??= new Prefetch(loaders, TryLoad)).NoteMiss(position, Math.Max(buffer.Length, UnitBytes));
+        }
         if (buffer.Length >= UnitBytes || _readsAhead)
         {
             return ReadInSteps(buffer, position);
         }
         // Without the kernel's read-ahead, small fetches would use up the volume's IOPS.
-        using IMemoryOwner<byte> unit = ByteArrays.RentOwned(UnitBytes);
-        ReadInSteps(unit.Memory.Span[..UnitBytes], position);
+        Load(position, UnitBytes);
         return file.Read(buffer, position);
     }
 
@@ -68,7 +77,12 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         ChooseReadAhead();
         // A read that must not block still asks the device for the missing pages. The newest ones are not worth the check.
         bool isNew = _writtenTo - position is > 0 and <= DiskScheduler.LiveFlushBytesMax;
-        return (_readsAhead || isNew || !IsOnDevice(position, buffer.Length)) && file.TryReadCached(buffer, position);
+        if (!(_readsAhead || isNew || !IsOnDevice(position, buffer.Length)) || !file.TryReadCached(buffer, position))
+        {
+            return false;
+        }
+        _prefetch?.NoteHit(position, buffer.Length);
+        return true;
     }
 
     public void Evict(long endPosition) => file.Evict(endPosition);
@@ -158,12 +172,12 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
     private bool MustSplit(long sizeBytes) => sizeBytes > 2 * UnitBytes && _pages is not null && !scheduler.IsFast;
 
     private bool IsOnDevice(long position, int sizeBytes) =>
-        kind == FileKind.Segment && sizeBytes >= ReadBytesMin && _pages?.IsCached(position, sizeBytes) == false;
+        _schedulesReads && sizeBytes >= ReadBytesMin && _pages?.IsCached(position, sizeBytes) == false;
 
     // The kernel's read-ahead would fill the device's queue outside any step. Once begun, it follows a reader to the end of the file.
     private void ChooseReadAhead()
     {
-        if (kind == FileKind.Segment && _pages is not null && _readsAhead != scheduler.IsFast)
+        if (_schedulesReads && _pages is not null && _readsAhead != scheduler.IsFast)
         {
             _pages.AllowReadAhead(_readsAhead = scheduler.IsFast);
         }
@@ -199,6 +213,23 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
                 }
             }
         }
+    }
+
+    private bool TryLoad(long position, int sizeBytes)
+    {
+        // A fast disk has the kernel's read-ahead again.
+        int leftBytes = scheduler.IsFast ? 0 : (int)Math.Clamp(file.LengthBytes - position, 0, sizeBytes);
+        if (IsOnDevice(position, leftBytes))
+        {
+            Load(position, leftBytes);
+        }
+        return leftBytes == sizeBytes;
+    }
+
+    private void Load(long position, int sizeBytes)
+    {
+        using IMemoryOwner<byte> unused = ByteArrays.RentOwned(sizeBytes);
+        ReadInSteps(unused.Memory.Span[..sizeBytes], position);
     }
 
     private int ReadInSteps(Span<byte> buffer, long position)

@@ -26,7 +26,7 @@ public sealed class LogIo : IDisposable
         Reads = start("log-read", readThreads);
         Maintenance = start(MaintenanceName, 1);
         Keys = start(KeysName, 1);
-        Scheduler = new DiskScheduler(time);
+        Scheduler = new DiskScheduler(time) { Loaders = Reads };
         Appends.Started = Flushes.Started = Reads.Started = Scheduler.NoteStarted;
     }
 

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
@@ -150,6 +151,49 @@ public sealed class BulkWorkTests
         {
             await harness.Io.Reads.RunAsync(DiskClaim.Bulk, () => { });
             return harness.Log.TryLocate(new Offset(offset), 1_000_000, IsolationLevel.ReadUncommitted)?.Data;
+        }
+    }
+
+    [Theory]
+    [InlineData("0.log", 1_000_000)]
+    [InlineData("0.log", 20_000)]
+    [InlineData("0.keys", 64 * 1024)]
+    public async Task ASequentialBulkReader_FindsItsNextPagesLoaded_AndARandomOneLoadsNoMore(string name, int readBytes)
+    {
+        const int FileBytes = 5 * Prefetch.WindowBytes;
+        using var threads = new IoThreadPool("loader", threadCount: 1);
+        ILogDisk disk = new DiskScheduler(new FakeTimeProvider()) { Loaders = threads }.Schedule(_disk);
+        _disk.CreateDirectory("/data");
+        using (ILogFile written = _disk.Open($"/data/{name}"))
+        {
+            written.Write(new byte[FileBytes], position: 0);
+        }
+        _disk.Files.IsCached = false;
+        using ILogFile file = name == "0.keys" ? disk.OpenRead($"/data/{name}") : disk.Open($"/data/{name}");
+
+        await ReadAsync(FileBytes - readBytes);
+        await ReadAsync(0);
+        Assert.InRange(_disk.UncachedReads.Sum(), 2 * readBytes, 2 * Math.Max(readBytes, BulkWindow.UnitBytes));
+
+        int missCount = 0;
+        for (int position = readBytes; position < FileBytes - readBytes; position += readBytes)
+        {
+            missCount += await ReadAsync(position) ? 1 : 0;
+        }
+        Assert.Equal(1, missCount);
+        Assert.InRange(_disk.UncachedReads.Max(), BulkWindow.UnitBytes, StepBytesMax);
+
+        // Returns whether the read itself has needed the device, once the loads behind it have ended.
+        async Task<bool> ReadAsync(int position)
+        {
+            bool hasMissed = await threads.RunAsync(DiskClaim.Bulk, () =>
+            {
+                int before = _disk.UncachedReads.Count;
+                file.Read(new byte[readBytes], position);
+                return _disk.UncachedReads.Count > before;
+            });
+            while (await threads.RunAsync(DiskClaim.Bulk, () => threads.IsContended)) { }
+            return hasMissed;
         }
     }
 

@@ -20,7 +20,7 @@ internal sealed class PagedDisk : ILogDisk
 
     public ILogFile Open(string path) => new PagedFile(this, Files.Open(path));
 
-    public ILogFile OpenRead(string path) => Files.OpenRead(path);
+    public ILogFile OpenRead(string path) => new PagedFile(this, Files.OpenRead(path));
 
     public bool Exists(string path) => Files.Exists(path);
 
@@ -40,11 +40,14 @@ internal sealed class PagedDisk : ILogDisk
 
     private sealed class PagedFile(PagedDisk disk, ILogFile file) : ILogFile, IFilePages
     {
+        // The pages that were read while the disk had none cached.
+        private readonly ConcurrentDictionary<long, bool> _loaded = [];
+
         public long LengthBytes => file.LengthBytes;
 
         public IFilePages Pages => this;
 
-        public bool IsCached(long position, int sizeBytes) => disk.Files.IsCached;
+        public bool IsCached(long position, int sizeBytes) => disk.Files.IsCached || PagesOf(position, sizeBytes).All(_loaded.ContainsKey);
 
         public void AllowReadAhead(bool isAllowed) => disk.ReadsAhead = isAllowed;
 
@@ -61,8 +64,9 @@ internal sealed class PagedDisk : ILogDisk
 
         public int Read(Span<byte> buffer, long position)
         {
-            if (!disk.Files.IsCached)
+            if (!IsCached(position, buffer.Length))
             {
+                Array.ForEach(PagesOf(position, buffer.Length), page => _loaded[page] = true);
                 disk.UncachedReads.Enqueue(buffer.Length);
             }
             return file.Read(buffer, position);
@@ -79,5 +83,8 @@ internal sealed class PagedDisk : ILogDisk
         public void Flush() => file.Flush();
 
         public void Dispose() => file.Dispose();
+
+        private static long[] PagesOf(long position, int sizeBytes) =>
+            [.. Enumerable.Range((int)(position / 4096), (int)((position % 4096) + sizeBytes + 4095) / 4096).Select(page => (long)page)];
     }
 }
