@@ -16,6 +16,8 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
     /// <summary>A read of a frame's length, or an empty one, takes this much from the socket. A small frame then needs one call.</summary>
     private const int AheadBytes = 4 * 1024;
 
+    private const int PoolReadBytesMax = 8 * 1024;
+
     private readonly Epoll _epoll;
     private readonly int _id;
     private readonly Action _disposed;
@@ -53,6 +55,8 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
         cancellationToken.ThrowIfCancellationRequested();
         // Another look at an empty socket pays only before a flush, which a request that has just arrived can share.
         bool waitsFirst = ++_readsInTurn > ReadsInTurnMax || (_isDrained && !SpareThreads.IsBorrowed && _ahead.Count == 0);
+        // A reader that has waited for something else resumes on the pool, where its bulk would delay grains and so znodes.
+        waitsFirst |= buffer.Length > PoolReadBytesMax && Thread.CurrentThread.IsThreadPoolThread;
         int? count = waitsFirst ? null : TryReceiveExpected(buffer.Span);
         while (count is null)
         {

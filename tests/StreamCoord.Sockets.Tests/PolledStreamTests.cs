@@ -39,6 +39,39 @@ public sealed class PolledStreamTests : IDisposable
     }
 
     [Fact]
+    public async Task ALargeRead_ThatBeginsOnThePool_GetsItsBytesOnANetworkThread()
+    {
+        byte[] sent = new byte[20_000];
+        var threads = new NetworkThreads("held-net", 1);
+        (NetworkStream otherClient, NetworkStream other) = Connect(threads);
+        (NetworkStream client, NetworkStream server) = Connect(threads);
+        using IDisposable first = otherClient,
+            second = other,
+            third = client,
+            fourth = server;
+        using var released = new ManualResetEventSlim();
+        var held = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        Task holding = AfterReadAsync(other, () => held.TrySetResult() && released.Wait(Limit));
+        otherClient.WriteByte(1);
+        await held.Task;
+        await client.WriteAsync(sent, Cancelled);
+        Assert.True(server.Socket.Poll(Limit, SelectMode.SelectRead));
+
+        Task<int> reading = await Task.Factory.StartNew(
+            () => server.ReadAsync(new byte[sent.Length]).AsTask(),
+            Cancelled,
+            TaskCreationOptions.None,
+            TaskScheduler.Default
+        );
+        bool hasReadOnThePool = reading.IsCompleted;
+        released.Set();
+
+        Assert.False(hasReadOnThePool);
+        Assert.InRange(await reading.WaitAsync(Limit, Cancelled), 1, sent.Length);
+        await holding;
+    }
+
+    [Fact]
     public async Task ReadsOfAnySize_GetWhatWasReadAhead_InOrder_AndThenTheEnd()
     {
         var random = new Random(TestSeed.Next());
