@@ -22,13 +22,18 @@ internal sealed class DiskComparison(string[] volumes, int seconds, int warmUpSe
     public static Task<int> RunAsync(string[] arguments)
     {
         string names = string.Join(',', DiskLoad.All.Where(load => !load.NeedsCluster).Select(load => load.Name));
+        string clusterNames = string.Join(',', DiskLoad.All.Where(load => load.NeedsCluster).Select(load => load.Name));
         Argument<string[]> servers = new("servers")
         {
             Arity = ArgumentArity.OneOrMore,
             Description = "SILO, 'kafka', or 'kafka-flushed' for Kafka with flush.messages=1.",
         };
         Option<string> volumes = new("--volumes") { Required = true, Description = "A directory for each silo, separated by commas." };
-        Option<string> only = new("--only") { DefaultValueFactory = _ => names, Description = "The loads. 'backfill' has three silos." };
+        Option<string> only = new("--only")
+        {
+            DefaultValueFactory = _ => names,
+            Description = $"The loads. Three silos run {clusterNames}.",
+        };
         Option<int> seconds = new("--seconds") { DefaultValueFactory = _ => 60, Description = "How long each load is measured." };
         Option<int> warmUp = new("--warm-up") { DefaultValueFactory = _ => 15, Description = "The seconds of live records before that." };
         RootCommand command = new($"Compares servers on a slow disk, and writes {PlotFile}.") { servers, volumes, only, seconds, warmUp };
@@ -42,7 +47,7 @@ internal sealed class DiskComparison(string[] volumes, int seconds, int warmUpSe
                     parsed.GetRequiredValue(servers),
                     Array.ConvertAll(parsed.GetRequiredValue(only).Split(','), name =>
                         Array.Find(DiskLoad.All, load => load.Name == name)
-                        ?? throw new UsageException($"'{name}' is not one of {names},backfill.")
+                        ?? throw new UsageException($"'{name}' is not one of {names},{clusterNames}.")
                     )
                 )
         );
@@ -63,7 +68,7 @@ internal sealed class DiskComparison(string[] volumes, int seconds, int warmUpSe
     {
         if (loads.Any(load => load.NeedsCluster) && (volumes.Length != BenchmarkCluster.NodeCount || servers.Any(DiskServer.IsKafka)))
         {
-            throw new UsageException("The backfill needs three volumes, and does not run on Kafka.");
+            throw new UsageException("A load on three silos needs three volumes, and does not run on Kafka.");
         }
         foreach (DiskLoad load in loads)
         {

@@ -21,7 +21,8 @@ internal enum BulkKind
 /// <param name="Live">The records. Their rate is the same for a cluster.</param>
 /// <param name="Bulk">The other work.</param>
 /// <param name="Deletes">Whether retention deletes the bulk records meanwhile.</param>
-internal sealed record DiskLoad(SteadyLoad Live, BulkKind Bulk = BulkKind.None, bool Deletes = false)
+/// <param name="NeedsCluster">Whether it runs on three silos.</param>
+internal sealed record DiskLoad(SteadyLoad Live, BulkKind Bulk = BulkKind.None, bool Deletes = false, bool NeedsCluster = false)
 {
     public static DiskLoad[] All { get; } =
     [
@@ -35,10 +36,10 @@ internal sealed record DiskLoad(SteadyLoad Live, BulkKind Bulk = BulkKind.None, 
         new(new SteadyLoad("50-producers", 12, 50, 1, 2_000)),
         new(new SteadyLoad("40k", 12, 4, 1, 40_000)),
         new(new SteadyLoad("80k", 12, 4, 1, 80_000)),
-        new(new SteadyLoad("backfill", 12, 4, 1, 500), BulkKind.Backfill, Deletes: true),
+        new(new SteadyLoad("three", 12, 4, 1, 500), NeedsCluster: true),
+        new(new SteadyLoad("backfill", 12, 4, 1, 500), BulkKind.Backfill, Deletes: true, NeedsCluster: true),
+        new(new SteadyLoad("quiet-backfill", 12, 1, 1, 10), BulkKind.Backfill, Deletes: true, NeedsCluster: true),
     ];
 
     public string Name => Live.Name;
-
-    public bool NeedsCluster => Bulk == BulkKind.Backfill;
 }
