@@ -175,7 +175,11 @@ internal static partial class LogRecovery
             startsInActive ? snapshot!.MaxTimestampMs : -1,
             startsInActive ? snapshot!.FirstTimestampMs : -1
         );
-        var rules = new ScanRules(NoLimit, GapsAllowed: active.BaseOffset < gapsBelow) { GapsEndBy = gapsBelow };
+        var rules = new ScanRules(NoLimit, GapsAllowed: active.BaseOffset < gapsBelow)
+        {
+            GapsEndBy = gapsBelow,
+            MayBeUnwrittenFrom = log.FlushedOffset,
+        };
         using var scanner = new BatchScanner(active.Log, active.Index, active.SizeBytes, active.Log.LengthBytes, active.NextOffset, rules)
         {
             Anchors = anchors,

@@ -47,6 +47,26 @@ public sealed class RecoveryTests
         }
     }
 
+    [Theory]
+    [InlineData(4096, true)]
+    [InlineData(8192, true)]
+    [InlineData(8200, false)]
+    public async Task Open_TakesALastBatchForTorn_OnlyIfItsLastPagesAreZeros(int zerosFrom, bool isTorn)
+    {
+        await using LogHarness harness = await LogHarness.StartAsync();
+        await harness.AppendAsync(harness.Record("kept"));
+        await harness.AppendAsync(harness.Record(new string('v', 10_000)));
+        string path = harness.Simulated.Find(SegmentFileName.LogSuffix)[0];
+        byte[] bytes = harness.Simulated.Read(path);
+        bytes.AsSpan(zerosFrom).Clear();
+        harness.Simulated.Overwrite(path, bytes);
+
+        await harness.OpenAsync();
+
+        Assert.Equal(isTorn ? 1 : 2, harness.Log.EndOffset.Value);
+        Assert.Equal(isTorn ? null : new Offset(1), harness.Log.DamagedFrom);
+    }
+
     [Fact]
     public async Task Open_AfterAnyFlippedByteOfTheActiveSegment_LosesThatBatchOnly()
     {

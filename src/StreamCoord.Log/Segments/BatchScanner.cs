@@ -193,13 +193,24 @@ internal sealed class BatchScanner : IDisposable
             && header.Magic == BatchLayout.MagicV2
             && header.RecordCount > 0
             && header.RecordCount == header.LastOffsetDelta + 1
-            && header.NextOffset <= _rules.Limit;
+            && header.NextOffset <= _rules.Limit
+            && !(header.BaseOffset >= _rules.MayBeUnwrittenFrom && EndsInUnwrittenPage());
         if (isWhole)
         {
             NextPosition = _end;
             NextOffset = header.NextOffset;
         }
         return isWhole;
+    }
+
+    // After a power failure, ext4 can have stored the file's length but not its last pages, which then read as zeros. A few zeros prove
+    // nothing, because every record without headers ends in one.
+    private bool EndsInUnwrittenPage()
+    {
+        const int PageBytes = 4096;
+        const int ZeroBytesMin = 16;
+        long from = (_end - ZeroBytesMin) / PageBytes * PageBytes;
+        return from > Position && !Buffered(from, (int)(_end - from)).Span.ContainsAnyExcept((byte)0);
     }
 
     private bool TryResumeAt(long position)

@@ -12,6 +12,9 @@ internal readonly record struct ScanRules(Offset Limit, bool GapsAllowed, Leader
     /// <summary>No gap ends after this offset. Null if that is not known.</summary>
     public Offset? GapsEndBy { get; init; }
 
+    /// <summary>A last batch from this offset on may have been interrupted by a power failure. Null if none can have been.</summary>
+    public Offset? MayBeUnwrittenFrom { get; init; }
+
     /// <summary>
     /// The CRC does not cover a batch's base offset, so damage to it looks like a gap. Returns true if the following batch reveals that: it
     /// overlaps this batch, and would not if there were no gap.
