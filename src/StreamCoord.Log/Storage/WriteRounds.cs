@@ -182,8 +182,12 @@ internal sealed class WriteRounds(IoThreads threads, TimeProvider time) : IIoWor
             // While the threads stop, this round takes all that is left.
             bool takes = _isTaking && !(isFull && threads.TryPost(this));
             _tookAt = takes ? time.GetTimestamp() : null;
-            var work = (IRoundWork?)(takes ? _waiting.TryTake()?.Work : null);
-            _urgentCount -= work is { IsUrgent: true } ? 1 : 0;
+            if (!takes || _waiting.TryTake() is not { Work: IRoundWork work } taken)
+            {
+                return null;
+            }
+            threads.Started?.Invoke(taken.Class, time.GetElapsedTime(0, _tookAt!.Value) - taken.QueuedAt);
+            _urgentCount -= work.IsUrgent ? 1 : 0;
             return work;
         }
     }

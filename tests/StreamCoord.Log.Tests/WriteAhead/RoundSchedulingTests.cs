@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.TestSupport;
 using StreamCoord.Threads;
@@ -32,6 +33,19 @@ public sealed class RoundSchedulingTests : IDisposable
         RunHere(new Work("first", _steps) { IsUrgent = isUrgent }, appendCount: 1);
 
         Assert.Equal(steps, string.Join(", ", _steps));
+    }
+
+    [Fact]
+    public void TheWaitForARound_CountsInTheClassOfEachWrite()
+    {
+        ConcurrentQueue<(DiskClass Class, TimeSpan Waited)> started = [];
+        _threads.Started = (kind, waited) => started.Enqueue((kind, waited));
+        SpareThreads spare = Defer(new Work("znode", _steps) { Claim = DiskClaim.Control }, appendCount: 1);
+        _clock.Advance(TimeSpan.FromMilliseconds(7));
+
+        spare.RunBorrowed();
+
+        Assert.InRange(Assert.Single(started, task => task.Class == DiskClass.Control).Waited.TotalMilliseconds, 7, 8);
     }
 
     [Theory]
@@ -128,6 +142,8 @@ public sealed class RoundSchedulingTests : IDisposable
         private volatile bool _isCompleted;
 
         public Action? OnWrite { get; init; }
+
+        public DiskClaim Claim { get; init; } = DiskClaim.Live;
 
         public bool IsUrgent { get; init; }
 
