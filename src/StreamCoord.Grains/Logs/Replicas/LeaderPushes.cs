@@ -98,6 +98,12 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     /// <remarks>A disk that is merely busy would have to write the same bytes as a follower.</remarks>
     public bool TakeIsLeaderSlow() => _commitTimer.TakeIsLeaderSlow() && !replica.Log.Scheduler.IsMerelyBusy;
 
+    private static async Task ReturnWhenGrantedAsync(Task reserved, ByteBudget memory, int sizeBytes)
+    {
+        await reserved;
+        memory.Return(sizeBytes);
+    }
+
     private void NotifyReaders()
     {
         Interlocked.Exchange(ref _news, 0);
@@ -202,7 +208,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
                 lane.End();
                 if (await RenewUntilAsync(reserved, term, plan) is not { } next)
                 {
-                    memory.Return(bytesMax);
+                    _ = ReturnWhenGrantedAsync(reserved, memory, bytesMax);
                     return 0;
                 }
                 lane.Begin(isInternal: false, isLarge: true);
@@ -271,7 +277,17 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         while (plan is not { IsReset: true })
         {
             await reserved.WaitAsync(HeartbeatInterval, context.Clock.Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            replica.UnderGate(leader => plan ??= leader == term ? leader.PlanPush(first.Node, context.Clock.NowMs) : null);
+            bool isSameTerm = false;
+            replica.UnderGate(leader =>
+            {
+                isSameTerm = leader == term;
+                plan ??= isSameTerm ? leader.PlanPush(first.Node, context.Clock.NowMs) : null;
+            });
+            // A new term needs this loop for its own heartbeats.
+            if (!isSameTerm)
+            {
+                return null;
+            }
             if (reserved.IsCompleted)
             {
                 break;
