@@ -56,7 +56,7 @@ internal sealed class PolledStream : NetworkStream, IGatheringStream
         // Another look at an empty socket pays only before a flush, which a request that has just arrived can share.
         bool waitsFirst = ++_readsInTurn > ReadsInTurnMax || (_isDrained && !SpareThreads.IsBorrowed && _ahead.Count == 0);
         // A reader that has waited for something else resumes on the pool, where its bulk would delay grains and so znodes.
-        waitsFirst |= buffer.Length > PoolReadBytesMax && Thread.CurrentThread.IsThreadPoolThread;
+        waitsFirst |= buffer.Length > PoolReadBytesMax && _ahead.Count == 0 && Thread.CurrentThread.IsThreadPoolThread;
         int? count = waitsFirst ? null : TryReceiveExpected(buffer.Span);
         while (count is null)
         {
