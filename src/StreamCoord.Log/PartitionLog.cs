@@ -284,8 +284,7 @@ public sealed partial class PartitionLog
     /// <summary>
     /// Recovers the log files and returns their latest leader epoch (<see cref="LeaderEpoch.Unknown"/> for an empty log). Idempotent.
     /// </summary>
-    public Task<LeaderEpoch> RecoverAsync() =>
-        _context.Io.Reads.RunAsync(() =>
+    public Task<LeaderEpoch> RecoverAsync() => _context.Io.Reads.RunAsync(Demand.Recovery, () =>
         {
             using (Writer.Enter())
             {
@@ -797,6 +796,7 @@ public sealed partial class PartitionLog
         {
             if (_open is null)
             {
+                using DiskWork.Scope scope = DiskWork.As(Demand.Recovery.Class);
                 return OpenAt(_cutTo);
             }
             return _open;

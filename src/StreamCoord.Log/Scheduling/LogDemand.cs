@@ -36,6 +36,9 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     /// <summary>The claim of work that appends wait for.</summary>
     public DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
 
+    /// <summary>The claim of opening the log. After a crash, its first opening may scan a whole segment.</summary>
+    public DiskClaim Recovery => owner.IsRecovered || owner.RequiresEpoch ? Prompt : DiskClaim.Bulk;
+
     private bool HasMuch => _unflushedBytes > DiskScheduler.LiveFlushBytesMax;
 
     /// <summary>

@@ -48,7 +48,8 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
     public int Read(Span<byte> buffer, long position)
     {
         ChooseReadAhead();
-        if (!IsOnDevice(position, buffer.Length))
+        long uncachedBytes = CountUncachedBytes(position, buffer.Length);
+        if (uncachedBytes == 0)
         {
             _prefetch?.NoteHit(position, buffer.Length);
             return file.Read(buffer, position);
@@ -56,7 +57,7 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         if (DiskWork.Current != DiskClass.Bulk)
         {
             int readBytes = file.Read(buffer, position);
-            scheduler.NoteMoved(readBytes);
+            scheduler.NoteMoved(CountLoadedBytes(uncachedBytes, buffer.Length, readBytes));
             return readBytes;
         }
         if (!_readsAhead && scheduler.Loaders is { } loaders)
@@ -168,11 +169,17 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
 
     private static int RestOfUnit(long position) => UnitBytes - (int)(position % UnitBytes);
 
+    // Pages beyond the end of the file are not cached either.
+    private static long CountLoadedBytes(long uncachedBytes, int wantedBytes, int readBytes) =>
+        Math.Clamp(uncachedBytes - (wantedBytes - readBytes), 0, readBytes);
+
     // The kernel writes a folio as a whole, and makes it as large as the write that fills it.
     private bool MustSplit(long sizeBytes) => sizeBytes > 2 * UnitBytes && _pages is not null && !scheduler.IsFast;
 
-    private bool IsOnDevice(long position, int sizeBytes) =>
-        _schedulesReads && sizeBytes >= ReadBytesMin && _pages?.IsCached(position, sizeBytes) == false;
+    private bool IsOnDevice(long position, int sizeBytes) => CountUncachedBytes(position, sizeBytes) > 0;
+
+    private long CountUncachedBytes(long position, int sizeBytes) =>
+        _schedulesReads && sizeBytes >= ReadBytesMin ? _pages?.CountUncachedBytes(position, sizeBytes) ?? 0 : 0;
 
     // The kernel's read-ahead would fill the device's queue outside any step. Once begun, it follows a reader to the end of the file.
     private void ChooseReadAhead()
@@ -238,13 +245,16 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         for (bool hasMore = true; hasMore && at < buffer.Length; )
         {
             DiskScheduler.Step step = scheduler.Begin(buffer.Length - at);
-            int movedBytes = 0;
+            long movedBytes = 0;
             try
             {
                 // Another reader of the same records may have loaded them meanwhile.
-                bool isOnDevice = IsOnDevice(position + at, step.SizeBytes);
+                long uncachedBytes = CountUncachedBytes(position + at, step.SizeBytes);
                 int readBytes = file.Read(buffer.Slice(at, step.SizeBytes), position + at);
-                (at, hasMore, movedBytes) = (at + readBytes, readBytes == step.SizeBytes, isOnDevice ? readBytes : 0);
+                // With its read-ahead, the kernel has loaded the other pages a moment ago, and nothing else counts them.
+                uncachedBytes = _readsAhead && uncachedBytes > 0 ? step.SizeBytes : uncachedBytes;
+                movedBytes = CountLoadedBytes(uncachedBytes, step.SizeBytes, readBytes);
+                (at, hasMore) = (at + readBytes, readBytes == step.SizeBytes);
             }
             finally
             {

@@ -145,7 +145,7 @@ internal sealed class WatchedDisk(ILogDisk disk, DiskSpace space, DiskStalls sta
             file.SetLength(lengthBytes);
         }
 
-        public bool IsCached(long position, int sizeBytes) => file.Pages!.IsCached(position, sizeBytes);
+        public long CountUncachedBytes(long position, int sizeBytes) => file.Pages!.CountUncachedBytes(position, sizeBytes);
 
         public void AllowReadAhead(bool isAllowed) => file.Pages!.AllowReadAhead(isAllowed);
 

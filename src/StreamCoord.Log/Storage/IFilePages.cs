@@ -3,8 +3,8 @@ namespace StreamCoord.Log.Storage;
 /// <summary>Controls when the pages of an open file move between the page cache and the device. Thread-safe.</summary>
 public interface IFilePages
 {
-    /// <summary>True if the whole range is in the page cache. Neither blocks nor starts a read.</summary>
-    bool IsCached(long position, int sizeBytes);
+    /// <summary>The size of a range's pages that are not in the page cache. Neither blocks nor starts a read.</summary>
+    long CountUncachedBytes(long position, int sizeBytes);
 
     /// <summary>Sets whether a read may start to load more than it needs. Does not block.</summary>
     void AllowReadAhead(bool isAllowed);

@@ -273,9 +273,9 @@ public sealed class PhysicalDisk : ILogDisk
             disk.UsesLinuxCalls
             && Environment.Is64BitProcess
             && Environment.SystemPageSize == 4096
-            && Posix.IsCached(handle, position, sizeBytes);
+            && CountUncachedBytes(position, sizeBytes) == 0;
 
-        public bool IsCached(long position, int sizeBytes) => Posix.IsCached(handle, position, sizeBytes);
+        public long CountUncachedBytes(long position, int sizeBytes) => Posix.CountUncachedBytes(handle, position, sizeBytes);
 
         public void AllowReadAhead(bool isAllowed) => Posix.AllowReadAhead(handle, isAllowed);
 

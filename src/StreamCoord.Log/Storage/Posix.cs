@@ -87,8 +87,8 @@ internal static partial class Posix
         }
     }
 
-    /// <summary>Whether a range is in the page cache. The mapping exists only for mincore and is never accessed.</summary>
-    public static bool IsCached(SafeFileHandle handle, long position, int sizeBytes)
+    /// <summary>See <see cref="IFilePages.CountUncachedBytes"/>. The mapping exists only for mincore and is never accessed.</summary>
+    public static long CountUncachedBytes(SafeFileHandle handle, long position, int sizeBytes)
     {
         int pageBytes = Environment.SystemPageSize;
         long start = position / pageBytes * pageBytes;
@@ -98,17 +98,17 @@ internal static partial class Posix
         Span<long> counts = stackalloc long[5];
         if (HasCacheStat && CountCached(CacheStatCall, handle, [start, lengthBytes], counts, flags: 0) == 0)
         {
-            return counts[0] == count;
+            return (count - counts[0]) * pageBytes;
         }
         Span<byte> pages = count <= 4096 ? stackalloc byte[count] : new byte[count];
         nint address = Map(0, lengthBytes, NoAccess, SharedMapping, handle, start);
         if (address == -1)
         {
-            return false;
+            return (long)count * pageBytes;
         }
-        bool isCached = FindResident(address, lengthBytes, pages) == 0 && !pages.ContainsAnyExcept((byte)1);
+        int cachedCount = FindResident(address, lengthBytes, pages) == 0 ? pages.Count((byte)1) : 0;
         _ = Unmap(address, lengthBytes);
-        return isCached;
+        return (long)(count - cachedCount) * pageBytes;
     }
 
     /// <summary>Calls sendfile. Returns the bytes sent, or 0 if the socket is full.</summary>

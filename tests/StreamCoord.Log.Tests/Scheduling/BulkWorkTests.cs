@@ -36,6 +36,22 @@ public sealed class BulkWorkTests
         Assert.False(_disk.ReadsAhead);
     }
 
+    [Fact]
+    public async Task TheScanAfterACrash_ReachesTheDeviceInSteps()
+    {
+        await using LogHarness harness = await LogHarness.StartAsync(_disk);
+        for (int i = 0; i < 4; i++)
+        {
+            await harness.AppendAsync(harness.Record(new string('v', LargeBytes)));
+        }
+        _disk.Files.IsCached = false;
+
+        await harness.OpenAsync();
+
+        Assert.Equal(4, harness.Log.EndOffset.Value);
+        Assert.InRange(_disk.UncachedReads.Max(), BulkWindow.UnitBytes, StepBytesMax);
+    }
+
     [Theory]
     [InlineData(200_000)]
     [InlineData(LargeBytes)]
@@ -195,6 +211,26 @@ public sealed class BulkWorkTests
             while (await threads.RunAsync(DiskClaim.Bulk, () => threads.IsContended)) { }
             return hasMissed;
         }
+    }
+
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public void PagesThatAreCached_OrBeyondTheEnd_DoNotCountAsMoved(bool isBulk)
+    {
+        const int FileBytes = 100 * 4096;
+        var scheduler = new DiskScheduler(new FakeTimeProvider());
+        DiskClass kind = isBulk ? DiskClass.Bulk : DiskClass.Live;
+        _disk.CreateDirectory("/data");
+        using ILogFile file = scheduler.Schedule(_disk).Open("/data/0.log");
+        file.Write(new byte[FileBytes], position: 0);
+        _disk.Files.IsCached = false;
+        using DiskWork.Scope scope = DiskWork.As(kind);
+
+        file.Read(new byte[FileBytes / 2], position: 0);
+        file.Read(new byte[FileBytes + 8192], position: 0);
+
+        Assert.Equal(FileBytes, scheduler.Moved[kind]);
     }
 
     [Fact]

@@ -47,7 +47,8 @@ internal sealed class PagedDisk : ILogDisk
 
         public IFilePages Pages => this;
 
-        public bool IsCached(long position, int sizeBytes) => disk.Files.IsCached || PagesOf(position, sizeBytes).All(_loaded.ContainsKey);
+        public long CountUncachedBytes(long position, int sizeBytes) =>
+            disk.Files.IsCached ? 0 : 4096L * PagesOf(position, sizeBytes).Count(page => !_loaded.ContainsKey(page));
 
         public void AllowReadAhead(bool isAllowed) => disk.ReadsAhead = isAllowed;
 
@@ -64,7 +65,7 @@ internal sealed class PagedDisk : ILogDisk
 
         public int Read(Span<byte> buffer, long position)
         {
-            if (!IsCached(position, buffer.Length))
+            if (CountUncachedBytes(position, buffer.Length) > 0)
             {
                 Array.ForEach(PagesOf(position, buffer.Length), page => _loaded[page] = true);
                 disk.UncachedReads.Enqueue(buffer.Length);
