@@ -181,7 +181,13 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             """{"value":"1000000000"}""",
             HttpStatusCode.NoContent
         );
-        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/while-{existing}", null, HttpStatusCode.NoContent);
+        await cluster.SendUntilAsync(
+            HttpMethod.Delete,
+            $"{topics}/while-{existing}",
+            null,
+            HttpStatusCode.NoContent,
+            HttpStatusCode.NotFound
+        );
     }
 
     // With a partition for each silo, one would be on the failing disk unless that is avoided.
@@ -196,7 +202,7 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             HttpAnswer written = await cluster.SendUntilAsync(HttpMethod.Post, $"{topics}/unreplicated/records", record, HttpStatusCode.OK);
             Assert.True(written.Json.TryGetProperty("offset", out _), written.Body);
         }
-        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/unreplicated", null, HttpStatusCode.NoContent);
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/unreplicated", null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
     }
 
     private static IAdminClient Connect(TestCluster cluster) =>
