@@ -17,10 +17,11 @@ internal sealed class BulkWindow
     // A full window hides the base latency, so after this many steps, one runs alone.
     private const int StepsPerProbe = 32;
 
-    private static readonly TimeSpan QueueTime = TimeSpan.FromMilliseconds(2);
+    /// <summary>How long other requests may wait behind bulk work.</summary>
+    public static readonly TimeSpan QueueTime = TimeSpan.FromMilliseconds(2);
 
     /// <summary>A fast device needs many requests at once to reach its speed, and does not serve them strictly in order.</summary>
-    private static readonly TimeSpan FastQueueTime = TimeSpan.FromMilliseconds(10);
+    public static readonly TimeSpan FastQueueTime = TimeSpan.FromMilliseconds(10);
 
     private double _sizeBytes = 4 * UnitBytes;
 

@@ -2,7 +2,7 @@ namespace StreamCoord.Log.Scheduling;
 
 /// <summary>
 /// Estimates a disk's bandwidth: it is at least what the disk has moved, and about that much while it was saturated. No I/O; not
-/// thread-safe, except that any thread may read the boolean properties and <see cref="BytesPerSecond"/>.
+/// thread-safe, except that any thread may read the boolean properties and both rates.
 /// </summary>
 internal sealed class DiskCapacity(TimeSpan start)
 {
@@ -35,9 +35,15 @@ internal sealed class DiskCapacity(TimeSpan start)
     private (TimeSpan From, TimeSpan To)? _lastSpell;
     private TimeSpan? _measuredAt;
     private long _bytesPerSecond;
+    private long _flushBytesPerSecond;
 
     /// <summary>Only a lower bound, unless <see cref="IsMeasured"/>.</summary>
     public long BytesPerSecond => Volatile.Read(ref _bytesPerSecond);
+
+    /// <summary>
+    /// The speed of the slower recent large flushes. It is 0 while a slow disk's limit is known, because a burst would then mislead.
+    /// </summary>
+    public long FlushBytesPerSecond => IsMeasured && !IsFast ? 0 : Volatile.Read(ref _flushBytesPerSecond);
 
     /// <summary>True if the disk was near its limit for some seconds in the last minutes.</summary>
     public bool IsMeasured { get; private set; }
@@ -65,6 +71,13 @@ internal sealed class DiskCapacity(TimeSpan start)
             sizeBytes >= BulkWindow.UnitBytes / 4 && took > (2 * _fastestBlock) + TimeSpan.FromMilliseconds(1)
                 ? Limit(took)
                 : TimeSpan.Zero;
+    }
+
+    /// <summary>Learns from a large flush, including its steps and their waits.</summary>
+    public void NoteLargeFlush(long sizeBytes, TimeSpan took)
+    {
+        long change = (long)(sizeBytes / took.TotalSeconds) - _flushBytesPerSecond;
+        Volatile.Write(ref _flushBytesPerSecond, _flushBytesPerSecond + (change / (change < 0 ? 4 : 16)));
     }
 
     /// <summary>Lets time pass, during all of which bulk work was held back, or was not.</summary>

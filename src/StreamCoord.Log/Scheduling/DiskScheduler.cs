@@ -10,7 +10,7 @@ namespace StreamCoord.Log.Scheduling;
 /// <remarks>It only delays requests. No guarantee of durability depends on it.</remarks>
 public sealed class DiskScheduler
 {
-    /// <summary>A larger write or push is bulk work. It takes a millisecond of a cloud volume's time.</summary>
+    /// <summary>A larger push, or write to a slow disk, is bulk work. It takes a millisecond of a cloud volume's time.</summary>
     public const int LiveBytesMax = BulkWindow.UnitBytes;
 
     /// <summary>Live work flushes up to this much at once, which is a full block of the write-ahead log.</summary>
@@ -115,6 +115,13 @@ public sealed class DiskScheduler
     /// <inheritdoc cref="DiskCapacity.IsFast"/>
     internal bool IsFast => _capacity.IsFast;
 
+    /// <summary>A write is no bulk work if this disk flushes it within the time that others may wait.</summary>
+    internal long LiveWriteBytesMax =>
+        Math.Clamp((long)(_capacity.FlushBytesPerSecond * BulkWindow.QueueTime.TotalSeconds), LiveBytesMax, LiveFlushBytesMax);
+
+    /// <summary>For the same reason, a bulk flush of this size needs no steps.</summary>
+    internal long UnsteppedBytesMax => IsFast ? (long)(_capacity.FlushBytesPerSecond * BulkWindow.FastQueueTime.TotalSeconds) : 0;
+
     /// <summary>True while <see cref="NoteUser"/> is worth calling.</summary>
     internal bool IsSaturated => _isSaturated;
 
@@ -205,6 +212,18 @@ public sealed class DiskScheduler
             if (isBlock)
             {
                 _capacity.NoteBlock(sizeBytes, took);
+            }
+        }
+    }
+
+    /// <inheritdoc cref="DiskCapacity.NoteLargeFlush"/>
+    internal void NoteLargeFlush(long sizeBytes, TimeSpan took)
+    {
+        if (took >= DeviceTimeMin)
+        {
+            lock (_gate)
+            {
+                _capacity.NoteLargeFlush(sizeBytes, took);
             }
         }
     }

@@ -89,7 +89,7 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     public void NoteReader(long sizeBytes) => NoteUser("reads of", client: null, sizeBytes);
 
     private bool IsBulkWrite(long sizeBytes, bool flushes) =>
-        !owner.RequiresEpoch && (sizeBytes > DiskScheduler.LiveBytesMax || (flushes && HasMuch) || IsSlow);
+        !owner.RequiresEpoch && (sizeBytes > scheduler.LiveWriteBytesMax || (flushes && HasMuch) || IsSlow);
 
     private void NoteUser(string verb, string? client, long sizeBytes)
     {

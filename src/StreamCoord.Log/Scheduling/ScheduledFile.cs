@@ -131,11 +131,11 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
     {
         long bytesMax = DiskWork.Current switch
         {
-            DiskClass.Bulk => FlushBytesMin,
+            DiskClass.Bulk => Math.Max(FlushBytesMin, scheduler.UnsteppedBytesMax),
             DiskClass.Live => DiskScheduler.LiveFlushBytesMax,
             _ => long.MaxValue,
         };
-        long unflushedBytes = unflushed.SizeBytes;
+        (long unflushedBytes, TimeSpan begun) = (unflushed.SizeBytes, scheduler.Now);
         if (_pages is not null && unflushedBytes > bytesMax)
         {
             FlushGroup? group = unflushedBytes < FlushGroup.FlushBytesMax ? scheduler.FlushGroup : null;
@@ -156,6 +156,10 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         {
             scheduler.NoteFlushed(restBytes, scheduler.Now - started, isBlock: kind == FileKind.WriteAhead && restBytes > 0);
         }
+        if (unflushedBytes > UnitBytes && kind == FileKind.Segment && _pages is not null)
+        {
+            scheduler.NoteLargeFlush(unflushedBytes, scheduler.Now - begun);
+        }
     }
 
     public void Dispose()
@@ -174,7 +178,8 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         Math.Clamp(uncachedBytes - (wantedBytes - readBytes), 0, readBytes);
 
     // The kernel writes a folio as a whole, and makes it as large as the write that fills it.
-    private bool MustSplit(long sizeBytes) => sizeBytes > 2 * UnitBytes && _pages is not null && !scheduler.IsFast;
+    private bool MustSplit(long sizeBytes) =>
+        sizeBytes > 2 * UnitBytes && _pages is not null && !scheduler.IsFast && sizeBytes > scheduler.LiveWriteBytesMax;
 
     private bool IsOnDevice(long position, int sizeBytes) => CountUncachedBytes(position, sizeBytes) > 0;
 

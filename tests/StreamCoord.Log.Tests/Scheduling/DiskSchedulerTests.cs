@@ -77,6 +77,28 @@ public sealed class DiskSchedulerTests
         Assert.Null(_scheduler.Problem);
     }
 
+    [Fact]
+    public void LargerWrites_AreLiveWork_OnlyWhileTheDiskFlushesThemQuickly()
+    {
+        Assert.InRange(FlushRepeatedly(tookMs: 1, count: 100), 580_000, 600_000);
+        Assert.Equal(DiskScheduler.LiveBytesMax, FlushRepeatedly(tookMs: 20, count: 8));
+        Assert.Equal(DiskScheduler.LiveFlushBytesMax, FlushRepeatedly(tookMs: 0.1, count: 100));
+
+        // The burst of a volume whose limit is known.
+        Saturate(125, latencyMs: 1, seconds: 5);
+        Assert.Equal(DiskScheduler.LiveBytesMax, FlushRepeatedly(tookMs: 0.1, count: 100));
+        Assert.Equal(0, _scheduler.UnsteppedBytesMax);
+
+        long FlushRepeatedly(double tookMs, int count)
+        {
+            for (int i = 0; i < count; i++)
+            {
+                _scheduler.NoteLargeFlush(300_000, TimeSpan.FromMilliseconds(tookMs));
+            }
+            return _scheduler.LiveWriteBytesMax;
+        }
+    }
+
     [Theory]
     [InlineData(20, 7, false)]
     [InlineData(80, 7, true)]
