@@ -75,7 +75,14 @@ internal sealed class Activation : IGrainContext, IWorkItemScheduler
         Proceed();
     }
 
-    public void QueueAction(Action action) => QueueTask(new Task(action));
+    public void QueueAction(Action action)
+    {
+        // Only a weak reference still leads to an ended grain. Its turn would draw a random number unless a collection came first.
+        if (!Deactivated.IsCompleted)
+        {
+            QueueTask(new Task(action));
+        }
+    }
 
     public void QueueAction(Action<object> action, object state) => QueueAction(() => action(state));
 
