@@ -96,6 +96,29 @@ public sealed class BalancePlannerTests
         Assert.Empty(cluster.Balance().Moves);
     }
 
+    [Theory]
+    [InlineData(78, 78, 18)]
+    [InlineData(85, 85, 18)]
+    [InlineData(91, 91, 0)]
+    [InlineData(50, 78, 0)]
+    public void ANewNode_TakesItsShare_IfOtherFilesFillItsDiskNoMoreThanTheOthers(int oldPercent, int newPercent, int replicas)
+    {
+        ClusterLoad load = new SimulatedCluster().AddNodes(3).AddPartitions(24).AddNodes(1).Load;
+        NodeLoad[] nodes =
+        [
+            .. load.Nodes.Select(node =>
+                node with
+                {
+                    DiskUsedBytes = node.DiskTotalBytes / 100 * (node.Id.Value == 3 ? newPercent : oldPercent),
+                }
+            ),
+        ];
+
+        MovePlan plan = BalancePlanner.Plan(load with { Nodes = nodes }, diskPercentMax: 80, balances: true);
+
+        Assert.Equal(replicas, plan.Moves.Count(move => move.Target.Contains(new NodeId(3))));
+    }
+
     [Fact]
     public void Leaders_GoToTheirPreferredRack_AndSpreadWithinIt()
     {

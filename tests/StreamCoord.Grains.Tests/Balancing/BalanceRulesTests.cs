@@ -14,6 +14,16 @@ public sealed class BalanceRulesTests
     private BalancePolicy _policy = new();
 
     [Fact]
+    public void ANewCluster_IsBalancedAfterSeconds()
+    {
+        HashSet<NodeId> all = [new(1), new(2), new(3)];
+
+        Assert.NotNull(_presence.See(all, all, _policy, 0, isNewCluster: true).Delay);
+        Assert.NotNull(_presence.See(all, all, _policy, 5_000).Delay);
+        Assert.Null(_presence.See(all, all, _policy, 5_000, isNewCluster: true).Delay);
+    }
+
+    [Fact]
     public void ANode_IsLost_After15MinutesInARow()
     {
         Assert.NotNull(See(minute: 0).Delay);

@@ -44,6 +44,9 @@ internal sealed partial class BalanceJob(
     private const int BusyIntervalMs = 500;
     private const int IdleIntervalMs = 3_000;
 
+    /// <summary>A cluster counts as new until it has been balanced with so many silos.</summary>
+    private const int ClusterNodesMin = 3;
+
     private static readonly Origin Self = new("balancer", "unknown", "internal");
 
     private static readonly ProblemKind Unmet = new("balance-goal-unmet", SubjectKinds.Cluster, "Replicas stay where they are.")
@@ -94,7 +97,9 @@ internal sealed partial class BalanceJob(
         places.Avoided = policy.Mode == BalanceMode.Off ? [] : policy.Drained;
         catchUp.MoveBytesPerSecond =
             policy.Mode == BalanceMode.Off && Progress is not { Moves.Count: > 0 } ? 0 : policy.BytesPerSecond!.Value;
-        (_round, _queue) = ((policy, survey.SeeNodes(policy), _queue), null);
+        catchUp.SparesHealing = policy.HasDefaultThrottle;
+        bool isNewCluster = policy.Mode != BalanceMode.Off && Progress is not { Balanced.Count: >= ClusterNodesMin };
+        (_round, _queue) = ((policy, survey.SeeNodes(policy, isNewCluster), _queue), null);
         SetInterval(Math.Min(Progress?.MovesLeft > 0 ? BusyIntervalMs : IdleIntervalMs, options.IntervalMs));
         await base.RunRoundAsync(stopping);
     }

@@ -6,13 +6,18 @@ namespace StreamCoord.Grains.Balancing;
 /// <summary>Options for healing and balancing. The controller's apply, so use the same values on all silos. Immutable.</summary>
 internal sealed record BalanceOptions
 {
+    public const long DefaultBytesPerSecond = 20_000_000;
+
     /// <summary>When replicas move, unless the tool has set a mode; Auto is Continuous in new clusters, otherwise Off.</summary>
     [Option("Balance:Mode")]
     public BalanceMode? Mode { get; init; }
 
-    /// <summary>What a silo may send, and receive, for reassignments, unless the tool has set it; 0 for no limit.</summary>
+    /// <summary>
+    /// What a silo may send, and receive, for reassignments, unless the tool has set it; 0 for no limit. The default does not apply to
+    /// healing.
+    /// </summary>
     [Option("Balance:BytesPerSecond", min: 0)]
-    public long BytesPerSecond { get; init; } = 20_000_000;
+    public long BytesPerSecond { get; init; } = DefaultBytesPerSecond;
 
     /// <summary>How long a silo may be away before its replicas are rebuilt elsewhere.</summary>
     [Option("Balance:HealAfterMs", min: 1_000)]

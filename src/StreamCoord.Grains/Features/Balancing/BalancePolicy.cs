@@ -32,6 +32,9 @@ internal sealed record BalancePolicy
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Unknown { get; init; }
 
+    /// <summary>True if no operator has chosen the throttle. Not stored.</summary>
+    internal bool HasDefaultThrottle { get; init; }
+
     internal bool IsWorking => Mode != BalanceMode.Off && !IsPaused;
 
     /// <summary>Removes a broker's marks.</summary>
@@ -58,6 +61,7 @@ internal sealed class BalancePolicyStore(ServiceTree tree, ClusterIdentity ident
         {
             Mode = stored.Mode ?? options.Mode ?? (await IsNewClusterAsync() ? BalanceMode.Continuous : BalanceMode.Off),
             BytesPerSecond = stored.BytesPerSecond ?? options.BytesPerSecond,
+            HasDefaultThrottle = stored.BytesPerSecond is null && options.BytesPerSecond == BalanceOptions.DefaultBytesPerSecond,
         };
     }
 

@@ -40,7 +40,7 @@ internal sealed class BalanceSurvey(
     private readonly TrafficHistory _traffic = new(options.TrafficWindowMs);
 
     /// <summary>Returns the states of the nodes. Call it regularly, because it also notes since when they are away.</summary>
-    public Roster SeeNodes(BalancePolicy policy)
+    public Roster SeeNodes(BalancePolicy policy, bool isNewCluster = false)
     {
         lock (_lock)
         {
@@ -50,7 +50,7 @@ internal sealed class BalanceSurvey(
                 .Where(node => brokers.Find(node) is null)
                 .ToDictionary(node => node, node => _startingSinceMs.GetValueOrDefault(node, nowMs));
             HashSet<NodeId> working = [.. alive.Where(node => nowMs - _startingSinceMs.GetValueOrDefault(node, nowMs) < StartingMsMax)];
-            return _presence.See(places.RegisteredNodes, working, policy, nowMs);
+            return _presence.See(places.RegisteredNodes, working, policy, nowMs, isNewCluster);
         }
     }
 

@@ -8,10 +8,13 @@ namespace StreamCoord.Grains.Balancing;
 /// </summary>
 internal sealed class NodePresence(BalanceOptions options)
 {
+    /// <summary>A new cluster's first silo leads all internal partitions. Moving them costs least before clients use them.</summary>
+    private const int NewClusterWaitMs = 5_000;
+
     private Dictionary<NodeId, (bool IsAlive, long SinceMs)> _nodes = [];
 
     /// <summary>Notes the nodes of the cluster and returns their states.</summary>
-    public Roster See(IEnumerable<NodeId> known, IReadOnlySet<NodeId> alive, BalancePolicy policy, long nowMs)
+    public Roster See(IEnumerable<NodeId> known, IReadOnlySet<NodeId> alive, BalancePolicy policy, long nowMs, bool isNewCluster = false)
     {
         _nodes = known
             .Union(alive)
@@ -35,7 +38,8 @@ internal sealed class NodePresence(BalanceOptions options)
         NodeId[] members = [.. states.Keys.Where(node => !policy.Drained.Contains(node.Value)).OrderBy(node => node.Value)];
         NodeId[] down = [.. members.Except(alive)];
         NodeId[] awaited = [.. down.Where(node => states[node] != NodeState.Lost)];
-        bool isSettled = _nodes.Values.All(node => !node.IsAlive || nowMs - node.SinceMs >= options.IntervalMs);
+        int waitMs = Math.Min(options.IntervalMs, isNewCluster ? NewClusterWaitMs : int.MaxValue);
+        bool isSettled = _nodes.Values.All(node => !node.IsAlive || nowMs - node.SinceMs >= waitMs);
         return new Roster(states, alive)
         {
             // So many failures are more likely a cut network than lost machines, and rebuilding could fill the remaining disks.

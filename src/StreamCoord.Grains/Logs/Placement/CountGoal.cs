@@ -111,7 +111,7 @@ internal sealed class CountGoal
             _layout.Lead(partition, to, _goal);
             return true;
         }
-        if (_goal == BalanceGoal.Replicas && _layout.MayReplace(partition, from, to))
+        if (_goal == BalanceGoal.Replicas && _layout.MayEvenOut(partition, from, to))
         {
             _layout.Replace(partition, from, to, _goal);
             return true;

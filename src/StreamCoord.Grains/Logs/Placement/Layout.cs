@@ -6,6 +6,9 @@ internal sealed class Layout
     /// <summary>A disk is filled only to this far below its limit, so that it does not soon give the same replicas away again.</summary>
     private const int DiskMarginPercent = 5;
 
+    /// <summary>Disks whose usage differs by at most so many percentage points count as equally full.</summary>
+    private const int EqualPercentMax = 1;
+
     private readonly List<(Partition Partition, BalanceGoal Goal, Node Cause)> _changed = [];
 
     public Layout(ClusterLoad cluster, int diskPercentMax)
@@ -63,11 +66,14 @@ internal sealed class Layout
 
     /// <summary>True if moving a replica crowds no rack, fills no disk, and keeps the leader in its racks.</summary>
     public bool MayReplace(Partition partition, Node from, Node to) =>
-        !partition.WouldCrowd(from, to)
-        && partition.Has(from)
-        && !partition.Has(to)
-        && to.Fits(partition.Load.SizeBytes, FillPercent)
-        && (partition.Leader != from || partition.MayPassTo(to));
+        to.Fits(partition.Load.SizeBytes, FillPercent) && MayPlace(partition, from, to);
+
+    /// <summary>
+    /// Like <see cref="MayReplace"/>, but also to a disk that is fuller than balancing may make it, if the giver's is as full. Otherwise a
+    /// new silo would get nothing where other files take most of each disk, as when silos share one.
+    /// </summary>
+    public bool MayEvenOut(Partition partition, Node from, Node to) =>
+        (to.Fits(partition.Load.SizeBytes, FillPercent) || FitsAsWell(partition.Load.SizeBytes, from, to)) && MayPlace(partition, from, to);
 
     /// <summary>Moves a replica. The new one takes the old one's place in the order.</summary>
     public void Replace(Partition partition, Node from, Node to, BalanceGoal goal)
@@ -93,6 +99,17 @@ internal sealed class Layout
         partition.Replicas[Array.IndexOf(partition.Replicas, leader)] = partition.Leader;
         partition.Replicas[0] = leader;
     }
+
+    private static bool MayPlace(Partition partition, Node from, Node to) =>
+        !partition.WouldCrowd(from, to)
+        && partition.Has(from)
+        && !partition.Has(to)
+        && (partition.Leader != from || partition.MayPassTo(to));
+
+    // A disk that is within its limit stays there, or it would give the replica away again.
+    private bool FitsAsWell(long sizeBytes, Node from, Node to) =>
+        to.Fits(sizeBytes, to.Fits(0, DiskPercentMax) || from.Fits(0, DiskPercentMax) ? DiskPercentMax : HealPercent)
+        && to.PercentWith(sizeBytes) <= from.PercentWith(-sizeBytes) + EqualPercentMax;
 
     private void Note(Partition partition, BalanceGoal goal, Node cause)
     {
@@ -120,6 +137,8 @@ internal sealed class Layout
         public int Index { get; set; } = -1;
 
         public long UsedBytes { get; set; } = load.DiskUsedBytes;
+
+        public double PercentWith(long sizeBytes) => 100.0 * (UsedBytes + sizeBytes) / load.DiskTotalBytes;
 
         public bool Fits(long sizeBytes, int percent) => UsedBytes + sizeBytes <= load.DiskTotalBytes / 100 * percent;
     }

@@ -33,6 +33,13 @@ internal sealed class CatchUpLimit(TimeProvider time, NodeId self, LeadershipCac
         set => Interlocked.Exchange(ref _moveBytesPerSecond, value);
     }
 
+    /// <summary>True if that limit spares a reassignment that replaces a lost replica, which then takes what the disks leave.</summary>
+    public bool SparesHealing
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     /// <summary>Charges a push to every limit that applies, and waits until it fits them.</summary>
     /// <param name="replica">The leader.</param>
     /// <param name="receiver">The node that catches up.</param>
@@ -55,7 +62,11 @@ internal sealed class CatchUpLimit(TimeProvider time, NodeId self, LeadershipCac
             AreListsUnknown() || Lists(replica.Settings.FollowerThrottledReplicas, receiver) ? KafkaRates(receiver).Follower : null;
 
         // A throttle that the user gave replaces the balancer's, also if it is higher.
-        long? OfMove() => isBacklog && (OfLeader() ?? OfFollower()) is null && MoveBytesPerSecond is > 0 and var rate ? rate : null;
+        long? OfMove() =>
+            isBacklog && (OfLeader() ?? OfFollower()) is null && MoveBytesPerSecond is > 0 and var rate && !IsSpared() ? rate : null;
+
+        bool IsSpared() =>
+            SparesHealing && replica.Row is var row && row.Assignment.Removing.Except(row.InSync.Members.Select(each => each.Node)).Any();
 
         // A reassignment can open an unused replica, which then sends before it has read its topic's configuration.
         bool AreListsUnknown() => !replica.IsConfigured && !replica.IsInternal;
