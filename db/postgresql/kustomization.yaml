@@ -11,5 +11,6 @@ configMapGenerator:
       - 0005_membership.sql
       - 0006_reassignment.sql
       - 0007_eligible_replicas.sql
+      - 0008_leadership_changes.sql
 generatorOptions:
   disableNameSuffixHash: true

@@ -14,6 +14,13 @@ internal sealed record StoreState(long Index, ImmutableDictionary<string, Immuta
     private const string Deletions = "deletions";
     private const int DeletionBuckets = 256;
 
+    // A reader that has missed more writes reads everything.
+    private const int RecentWritesMax = 4_096;
+
+    // The rows that were last written or deleted, oldest first. It has all writes after the index _recentAfter. Only in memory.
+    private ImmutableList<(long Index, string Table, string Key)> _recent = [];
+    private long _recentAfter = Index;
+
     public static StoreState Empty { get; } = new(0, []);
 
     /// <summary>The write after which no transaction applies.</summary>
@@ -28,6 +35,16 @@ internal sealed record StoreState(long Index, ImmutableDictionary<string, Immuta
     public bool Accepts(Transaction transaction) =>
         !IsSealed() && transaction.Writes.All(write => RevisionOf(write) <= transaction.ReadIndex);
 
+    /// <summary>Lists the rows that were written or deleted after an index, newest first. Null if that is no longer known.</summary>
+    public IEnumerable<(string Table, string Key)>? ListWrittenAfter(long index) =>
+        index < _recentAfter || index > Index
+            ? null
+            : Enumerable
+                .Range(1, _recent.Count)
+                .Select(fromEnd => _recent[^fromEnd])
+                .TakeWhile(write => write.Index > index)
+                .Select(write => (write.Table, write.Key));
+
     /// <summary>Returns the state at the next index.</summary>
     public StoreState Apply(IEnumerable<Write> writes)
     {
@@ -37,6 +54,11 @@ internal sealed record StoreState(long Index, ImmutableDictionary<string, Immuta
             next = value is null
                 ? next.With(table, next.RowsOf(table).Remove(key)).Set(Deletions, BucketOf(table), "")
                 : next.Set(table, key, value);
+            next._recent = next._recent.Add((next.Index, table, key));
+        }
+        if (next._recent.Count - RecentWritesMax is > 0 and var excess)
+        {
+            (next._recentAfter, next._recent) = (next._recent[excess - 1].Index, next._recent.RemoveRange(0, excess));
         }
         return next;
     }

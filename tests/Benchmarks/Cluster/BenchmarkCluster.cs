@@ -45,17 +45,20 @@ internal sealed partial class BenchmarkCluster(string assembly) : IBrokerCluster
     {
         if (usesDatabase)
         {
-            string database = await _server.CreateDatabaseAsync(
-                typeof(Database)
-                    .Assembly.GetManifestResourceNames()
-                    .Where(name => name.StartsWith(ScriptFolder, StringComparison.Ordinal))
-                    .Order(StringComparer.Ordinal)
-                    .Select(ReadScript)
-            );
-            _store = $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(database)}";
+            _store = $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(await CreateDatabaseAsync(_server))}";
         }
         await StartAllAsync();
     }
+
+    /// <summary>Creates a database with all scripts, and returns its connection string.</summary>
+    public static Task<string> CreateDatabaseAsync(PostgreSqlServer server) =>
+        server.CreateDatabaseAsync(
+            typeof(Database)
+                .Assembly.GetManifestResourceNames()
+                .Where(name => name.StartsWith(ScriptFolder, StringComparison.Ordinal))
+                .Order(StringComparer.Ordinal)
+                .Select(ReadScript)
+        );
 
     public SiloProcess Silo(int node) => _silos[node - 1]!;
 

@@ -10,7 +10,7 @@ internal sealed class WatchedTable(ILeadershipTable table, Cluster cluster) : IL
 
     public Task<IReadOnlyList<LeadershipRow>> ReadAllAsync() => table.ReadAllAsync();
 
-    public Task<string?> ReadFingerprintAsync() => table.ReadFingerprintAsync();
+    public Task<LeadershipChanges> ReadChangesAsync(string? cursor) => table.ReadChangesAsync(cursor);
 
     public Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId) => table.ReadAsync(topicId);
 

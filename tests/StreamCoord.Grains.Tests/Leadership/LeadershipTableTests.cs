@@ -44,32 +44,73 @@ public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLife
     }
 
     [Fact]
-    public async Task Fingerprint_DiffersExactlyWhenTheRowsDo()
+    public async Task Changes_AreExactlyTheChangedRows_AndAllRowsAfterADeletion()
     {
         var other = TopicId.NewId();
-        Func<Task>[] changes =
+        (Func<Task> Change, bool IsWhole, int Rows)[] steps =
         [
-            () => CreateAsync(2, [One.Node, Two.Node], One),
+            (() => CreateAsync(2, [One.Node, Two.Node], One), false, 2),
             // The same number of rows with the same versions.
-            () => Task.WhenAll(_table.DeleteAsync(_topic), _table.CreateAsync(other, 0, [new([One.Node], [One]), new([One.Node], [One])])),
-            () => CreateAsync(1, [One.Node, Two.Node], One),
-            () => TryClaimAsync(0, -1, 5, One),
-            () => _table.AssignAsync(_topic, 0, 1, Assignment.Of([One.Node])),
-            () => _table.DeleteAsync(other),
+            (
+                () =>
+                    Task.WhenAll(
+                        _table.DeleteAsync(_topic),
+                        _table.CreateAsync(other, 0, [new([One.Node], [One]), new([One.Node], [One])])
+                    ),
+                true,
+                2
+            ),
+            (() => CreateAsync(1, [One.Node, Two.Node], One), false, 1),
+            (() => TryClaimAsync(0, -1, 5, One), false, 1),
+            (() => _table.AssignAsync(_topic, 0, 1, Assignment.Of([One.Node])), false, 1),
+            (() => _table.DeleteAsync(other), true, 1),
         ];
-        HashSet<string?> seen = [await _table.ReadFingerprintAsync()];
-        if (_isEmbedded)
-        {
-            Assert.Equal([null], seen);
-            return;
-        }
-        foreach (Func<Task> change in changes)
+        LeadershipChanges read = await _table.ReadChangesAsync(cursor: null);
+        Assert.Equal((true, _isEmbedded), (read.IsWhole, read.Cursor is null));
+        foreach ((Func<Task> change, bool isWhole, int rows) in _isEmbedded ? [] : steps)
         {
             await change();
-            Assert.True(seen.Add(await _table.ReadFingerprintAsync()));
+            read = await _table.ReadChangesAsync(read.Cursor);
+            Assert.Equal((isWhole, rows), (read.IsWhole, read.Rows.Count));
+            Assert.Equal(
+                (await _table.FindAsync(read.Rows[0].TopicId, read.Rows[0].Partition))!.InSync.Version,
+                read.Rows[0].InSync.Version
+            );
             await _table.ClaimAsync([new Claim(_topic, 0, new LeaderEpoch(77), new LeaderEpoch(78))], One);
-            Assert.Contains(await _table.ReadFingerprintAsync(), seen);
+            read = await _table.ReadChangesAsync(read.Cursor);
+            Assert.Equal((false, 0), (read.IsWhole, read.Rows.Count));
         }
+    }
+
+    [Fact]
+    public async Task Changes_MissNoRow_WhileWritersCommitInAnyOrder()
+    {
+        const int Partitions = 8;
+        const int Claims = 25;
+        await CreateAsync(Partitions, [One.Node], One);
+        (int[] epochs, string? cursor) = (new int[Partitions], null);
+        Task writing = Task.WhenAll(
+            Enumerable
+                .Range(0, Partitions)
+                .Select(async partition =>
+                {
+                    for (int epoch = 0; epoch < Claims; epoch++)
+                    {
+                        Assert.True(await TryClaimAsync(partition, epoch - 1, epoch, One));
+                    }
+                })
+        );
+
+        for (bool isLast = false; !isLast; )
+        {
+            isLast = writing.IsCompleted;
+            LeadershipChanges read = await _table.ReadChangesAsync(cursor);
+            read.Rows.ToList().ForEach(row => epochs[row.Partition] = row.LeaderEpoch.Value);
+            cursor = read.Cursor;
+        }
+
+        await writing;
+        Assert.All(epochs, epoch => Assert.Equal(Claims - 1, epoch));
     }
 
     [Fact]
@@ -300,6 +341,35 @@ public abstract class LeadershipTableTests(IDatabaseSource? source) : IAsyncLife
         Assert.Equal((One.Node, 0), (row.LeaderNode, row.LeaderEpoch.Value));
     }
 
+    protected async Task CheckThatEveryWriterOfTheDatabaseIsSeenAsync()
+    {
+        await CreateAsync(3, [One.Node], One);
+        LeadershipChanges read = await _table.ReadChangesAsync(cursor: null);
+
+        // The older of two transactions commits after a read that has seen the newer one.
+        await _store.Database!.RunInTransactionAsync(async connection =>
+        {
+            await connection.ExecuteAsync("UPDATE partition_leadership SET version = 1 WHERE partition = 0");
+            Assert.True(await TryClaimAsync(1, -1, 0, One));
+            read = await _table.ReadChangesAsync(read.Cursor);
+            return Assert.Single(read.Rows, row => row.Partition == 1);
+        });
+        read = await _table.ReadChangesAsync(read.Cursor);
+        Assert.Equal([0], read.Rows.Select(row => row.Partition));
+
+        foreach (string statement in (string[])["TRUNCATE partition_leadership", "ALTER TABLE partition_leadership DISABLE TRIGGER USER"])
+        {
+            await _store.Database.RunAsync(async connection =>
+            {
+                await connection.ExecuteAsync(statement);
+                return true;
+            });
+            read = await _table.ReadChangesAsync(read.Cursor);
+            Assert.True(read.IsWhole, statement);
+        }
+        Assert.Null(read.Cursor);
+    }
+
     protected async Task CheckThatAnOlderBuildClearsEligibleReplicasAsync()
     {
         LeadershipRow before = await MakeEligibleAsync(Two);
@@ -437,4 +507,8 @@ public sealed class QuorumLeadershipTableTests() : LeadershipTableTests(null);
 
 public sealed class SqliteLeadershipTableTests() : SqlLeadershipTableTests(new SqliteFile());
 
-public sealed class PostgreSqlLeadershipTableTests(PostgreSqlServer server) : SqlLeadershipTableTests(new PostgreSqlDatabase(server));
+public sealed class PostgreSqlLeadershipTableTests(PostgreSqlServer server) : SqlLeadershipTableTests(new PostgreSqlDatabase(server))
+{
+    [Fact]
+    public Task Changes_IncludeThoseOfAnyWriter_OrElseAllRows() => CheckThatEveryWriterOfTheDatabaseIsSeenAsync();
+}

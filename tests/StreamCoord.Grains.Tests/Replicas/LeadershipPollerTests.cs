@@ -1,3 +1,4 @@
+using System.Globalization;
 using System.Reflection;
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Grains.Replicas;
@@ -30,8 +31,7 @@ public sealed class LeadershipPollerTests : IAsyncLifetime
         _outage = new DatabaseOutage("database", _trio.Time, NullLogger<DatabaseOutage>.Instance);
         _poller = new LeadershipPoller(_context, _outage, new Dictionary<(TopicId, int), PartitionReplica>(), _context.Rows.Forget);
         Table.Rows = [_row];
-        // The first read changes the cache, so a second one follows.
-        Assert.Equal(2, await CountReadsAsync());
+        Assert.Equal(1, await CountReadsAsync());
     }
 
     public async ValueTask DisposeAsync()
@@ -42,13 +42,13 @@ public sealed class LeadershipPollerTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AnUnchangedTable_IsReadOnlyToConfirmAnEpoch()
+    public async Task AnUnchangedTable_IsNotReadWhole_EvenToConfirmAnEpoch()
     {
         Assert.Equal(0, await CountReadsAsync());
 
         _poller.IsConfirming = true;
 
-        Assert.Equal(5, await CountReadsAsync());
+        Assert.Equal(0, await CountReadsAsync());
     }
 
     [Fact]
@@ -56,9 +56,19 @@ public sealed class LeadershipPollerTests : IAsyncLifetime
     {
         Table.Rows = [Newer(_row)];
 
-        await _poller.TryReadOnceAsync();
+        Assert.Equal(0, await CountReadsAsync());
 
         Assert.Equal(Table.Rows, _context.Rows.All);
+    }
+
+    [Fact]
+    public async Task ADeletedTopic_IsForgotten()
+    {
+        Table.Rows = [];
+
+        Assert.Equal(1, await CountReadsAsync());
+
+        Assert.Empty(_context.Rows.All);
     }
 
     [Fact]
@@ -85,8 +95,10 @@ public sealed class LeadershipPollerTests : IAsyncLifetime
     public async Task ARollbackToTheRowsOfTheLastRead_IsReportedAtEveryPoll()
     {
         await _known.StoreAsync([Newer(_row)]);
+        Table.Rows = [_row];
 
-        Assert.Equal(5, await CountReadsAsync());
+        // The first poll reads only the changes.
+        Assert.Equal(4, await CountReadsAsync());
         Assert.NotNull(_outage.Since);
     }
 
@@ -95,7 +107,7 @@ public sealed class LeadershipPollerTests : IAsyncLifetime
 
     private static LeadershipRow Newer(LeadershipRow row) => row with { InSync = row.InSync with { Version = 1 } };
 
-    // Polls five times.
+    // Polls five times, and counts the reads of all rows.
     private async Task<int> CountReadsAsync()
     {
         int before = Table.ReadCount;
@@ -110,18 +122,27 @@ public sealed class LeadershipPollerTests : IAsyncLifetime
     internal class FakeTable : DispatchProxy
 #pragma warning restore CA1852
     {
-        public IReadOnlyList<LeadershipRow> Rows { get; set; } = [];
+        private int _writes;
+        private int _deletedAt;
+
+        /// <summary>Setting them writes all of them.</summary>
+        public IReadOnlyList<LeadershipRow> Rows
+        {
+            get;
+            set => (_writes, _deletedAt, field) = (_writes + 1, value.Count < field.Count ? _writes + 1 : _deletedAt, value);
+        } = [];
 
         public int ReadCount { get; private set; }
 
         protected override object Invoke(MethodInfo? targetMethod, object?[]? args)
         {
-            if (targetMethod!.Name == nameof(ILeadershipTable.ReadFingerprintAsync))
+            if (args is [TopicId topicId])
             {
-                return Task.FromResult<string?>(string.Join(' ', Rows.Select(row => (row.TopicId, row.InSync.Version))));
+                return Task.FromResult<IReadOnlyList<LeadershipRow>>([.. Rows.Where(row => row.TopicId == topicId)]);
             }
-            ReadCount++;
-            return Task.FromResult(Rows);
+            int seen = args is [string cursor] ? int.Parse(cursor, CultureInfo.InvariantCulture) : -1;
+            ReadCount += seen < _deletedAt ? 1 : 0;
+            return Task.FromResult(new LeadershipChanges(seen < _writes ? Rows : [], seen < _deletedAt, $"{_writes}"));
         }
     }
 }

@@ -118,6 +118,7 @@ public sealed class SchemaTests(PostgreSqlServer server)
     [InlineData(3, "0004_in_sync_members.sql")]
     [InlineData(4, "0005_membership.sql")]
     [InlineData(6, "0007_eligible_replicas.sql")]
+    [InlineData(7, "0008_leadership_changes.sql")]
     public async Task ServerDatabase_WithoutAScript_IsRefusedByTheScriptsName(int applied, string missing)
     {
         string connectionString = await server.CreateDatabaseAsync(PostgreSqlDatabase.ScriptsUpTo(applied));

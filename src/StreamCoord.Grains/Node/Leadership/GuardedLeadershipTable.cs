@@ -31,15 +31,18 @@ internal sealed class GuardedLeadershipTable(ILeadershipTable table, IKnownRows 
     {
         long since = known.Now;
         IReadOnlyList<LeadershipRow> rows = await table.ReadAllAsync();
-        Check(rows, since, isWhole: true);
-        await TryWriteAsync(() => known.StoreAsync(rows), mayFail: LeadsNoneAnew(rows));
-        await TryWriteAsync(() => known.ForgetOthersAsync(rows, since), mayFail: Self is not null);
+        await AdoptAsync(rows, since, isWhole: true);
         return rows;
     }
 
-    // Also changes when newer rows are stored. Otherwise, a rollback to the rows of the last full read would look like no change.
-    public async Task<string?> ReadFingerprintAsync() =>
-        await table.ReadFingerprintAsync() is { } fingerprint ? $"{fingerprint} {known.Now}" : null;
+    public async Task<LeadershipChanges> ReadChangesAsync(string? cursor)
+    {
+        long since = known.Now;
+        LeadershipChanges changes = await table.ReadChangesAsync(cursor);
+        await AdoptAsync(changes.Rows, since, changes.IsWhole);
+        // Rows that the disk has not stored are read again.
+        return changes.Rows.All(known.Has) ? changes : new(changes.Rows, changes.IsWhole, cursor);
+    }
 
     public Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId) => GuardAsync(() => table.ReadAsync(topicId), isRead: true);
 
@@ -62,6 +65,13 @@ internal sealed class GuardedLeadershipTable(ILeadershipTable table, IKnownRows 
     {
         await table.DeleteAsync(topicId);
         await TryWriteAsync(() => known.ForgetAsync(topicId), mayFail: Self is not null);
+    }
+
+    private async Task AdoptAsync(IReadOnlyList<LeadershipRow> rows, long since, bool isWhole)
+    {
+        Check(rows, since, isWhole);
+        await TryWriteAsync(() => known.StoreAsync(rows), mayFail: LeadsNoneAnew(rows));
+        await (isWhole ? TryWriteAsync(() => known.ForgetOthersAsync(rows, since), mayFail: Self is not null) : Task.CompletedTask);
     }
 
     private async Task<IReadOnlyList<LeadershipRow>> GuardAsync(Func<Task<IReadOnlyList<LeadershipRow>>> ask, bool isRead = false)

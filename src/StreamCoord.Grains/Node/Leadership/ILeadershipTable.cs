@@ -22,8 +22,15 @@ public interface ILeadershipTable
     Task<IReadOnlyList<LeadershipRow>> ReadAllAsync();
 
     /// <summary>
+    /// Reads the rows that have changed since the read that returned a cursor. Reads all rows without a cursor, after a deletion, and
+    /// whenever the table cannot tell what has changed.
+    /// </summary>
+    async Task<LeadershipChanges> ReadChangesAsync(string? cursor) => new(await ReadAllAsync(), isWhole: true, cursor: null);
+
+    /// <summary>
     /// Returns a value that differs whenever the rows do, and is much cheaper to read than they are. Null if the table has none.
     /// </summary>
+    [Obsolete("No table has one. Use ReadChangesAsync.")]
     Task<string?> ReadFingerprintAsync() => Task.FromResult<string?>(null);
 
     /// <summary>Reads a topic's rows in partition order; empty if it has none.</summary>

@@ -23,6 +23,9 @@ internal sealed class LeadershipCache
     /// <summary>Raised when a newer row is cached. Handlers must not block.</summary>
     public event Action<LeadershipRow>? Changed;
 
+    /// <summary>Raised when a topic enters or leaves the cache. Handlers must not block, and may run under its lock.</summary>
+    public event Action<TopicId>? TopicChanged;
+
     /// <summary>Which replicas of a row this silo takes for learners.</summary>
     public ReplicaRoles Roles { get; init; } = ReplicaRoles.Default;
 
@@ -63,7 +66,9 @@ internal sealed class LeadershipCache
             {
                 return false;
             }
+            bool isNew = !_topics.ContainsKey(row.TopicId);
             topic = _topics.GetOrAdd(row.TopicId, _ => new TopicRows());
+            (isNew ? TopicChanged : null)?.Invoke(row.TopicId);
         }
         lock (topic)
         {
@@ -82,7 +87,7 @@ internal sealed class LeadershipCache
     /// <summary>Removes a topic that the table lacks. Its rows may return.</summary>
     public void Forget(TopicId topicId)
     {
-        _topics.TryRemove(topicId, out _);
+        (_topics.TryRemove(topicId, out _) ? TopicChanged : null)?.Invoke(topicId);
         Interlocked.Increment(ref _changes);
     }
 

@@ -5,7 +5,7 @@ using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Leadership;
 
-/// <summary>The leadership table in SQLite or PostgreSQL, with the same SQL for both, except for the fingerprint. Stateless.</summary>
+/// <summary>The leadership table in SQLite or PostgreSQL, with the same SQL for both, except for its changes. Stateless.</summary>
 internal sealed class LeadershipTable(Database database) : ILeadershipTable
 {
     /// <summary>The rows written per round trip. Keeps the parameter count below SQLite's limit of 32,766.</summary>
@@ -14,10 +14,6 @@ internal sealed class LeadershipTable(Database database) : ILeadershipTable
     private const string Columns = LeadershipRowReader.Columns;
 
     private const string SelectAll = $"SELECT {Columns} FROM partition_leadership";
-
-    // Every change raises a row's version. PostgreSQL only: no silo polls an embedded table.
-    private const string SelectFingerprint =
-        "SELECT coalesce(sum(hashtextextended(topic_id || ':' || partition || ':' || version, 0)), 0)::text FROM partition_leadership";
 
     private const string SelectTopic = $"{SelectAll} WHERE topic_id = @topic ORDER BY partition";
 
@@ -70,14 +66,11 @@ internal sealed class LeadershipTable(Database database) : ILeadershipTable
 
     public Task<IReadOnlyList<LeadershipRow>> ReadAllAsync() => QueryAsync(SelectAll);
 
-    public async Task<string?> ReadFingerprintAsync() =>
-        !database.IsShared
-            ? null
-            : await database.RunAsync(async connection =>
-            {
-                await using DbCommand command = connection.CreateCommand(SelectFingerprint, []);
-                return await command.ExecuteScalarAsync() as string;
-            });
+    // No silo polls an embedded table.
+    public async Task<LeadershipChanges> ReadChangesAsync(string? cursor) =>
+        database.IsShared
+            ? await database.RunAsync(connection => ChangedRows.ReadAsync(connection, cursor))
+            : new(await ReadAllAsync(), isWhole: true, cursor: null);
 
     public Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId) => QueryAsync(SelectTopic, ("topic", topicId.ToString()));
 

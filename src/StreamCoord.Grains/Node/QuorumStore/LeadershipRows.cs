@@ -1,4 +1,3 @@
-using System.Collections.Immutable;
 using System.Globalization;
 using System.Runtime.CompilerServices;
 using StreamCoord.Grains.Leadership;
@@ -12,31 +11,25 @@ internal static class LeadershipRows
 {
     private const string Prefix = "leadership/";
 
-    // Every silo reads all rows after any of them has changed.
+    // Several jobs read all rows.
     private static readonly ConditionalWeakTable<Row, LeadershipRow> Parsed = [];
 
-    // The newest revision in each topic's rows, which are immutable.
-    private static readonly ConditionalWeakTable<ImmutableDictionary<string, Row>, StrongBox<long>> Revisions = [];
-
-    /// <summary>The number of rows and their newest revision. A write raises the revision, and a deletion lowers the number.</summary>
-    public static string FingerprintOf(StoreState state)
+    /// <summary>See <see cref="ILeadershipTable.ReadChangesAsync"/>. The cursor is the index of the state.</summary>
+    public static LeadershipChanges ChangesSince(StoreState state, string? cursor)
     {
-        (long count, long revision) = (0, 0);
-        foreach ((string table, ImmutableDictionary<string, Row> rows) in state.Tables)
-        {
-            if (table.StartsWith(Prefix, StringComparison.Ordinal))
-            {
-                count += rows.Count;
-                revision = Math.Max(revision, Revisions.GetOrAdd(rows, all => new(all.Values.Max(row => row.Revision))).Value);
-            }
-        }
-        return $"{count} {revision}";
+        string next = state.Index.ToString(CultureInfo.InvariantCulture);
+        LeadershipRow?[]? changed = (cursor is null ? null : state.ListWrittenAfter(Number<long>(cursor)))
+            ?.Where(row => IsOfTopic(row.Table))
+            .Distinct()
+            .Select(row => Find(state, TopicOf(row.Table), Number<int>(row.Key)))
+            .ToArray();
+        return changed is null || changed.Contains(null)
+            ? new([.. All(state)], isWhole: true, next)
+            : new([.. changed.OfType<LeadershipRow>()], isWhole: false, next);
     }
 
     public static IEnumerable<LeadershipRow> All(StoreState state) =>
-        state
-            .Tables.Keys.Where(table => table.StartsWith(Prefix, StringComparison.Ordinal))
-            .SelectMany(table => Of(state, new TopicId(Guid.ParseExact(table.AsSpan(Prefix.Length), "n"))));
+        state.Tables.Keys.Where(IsOfTopic).SelectMany(table => Of(state, TopicOf(table)));
 
     public static IEnumerable<LeadershipRow> Of(StoreState state, TopicId topicId) =>
         state.RowsOf(Prefix + topicId).Select(pair => Parse(topicId, Number<int>(pair.Key), pair.Value));
@@ -59,6 +52,10 @@ internal static class LeadershipRows
                 ReplicaList.Format(row.InSync.Eligible)
             ),
         };
+
+    private static bool IsOfTopic(string table) => table.StartsWith(Prefix, StringComparison.Ordinal);
+
+    private static TopicId TopicOf(string table) => new(Guid.ParseExact(table.AsSpan(Prefix.Length), "n"));
 
     private static LeadershipRow Parse(TopicId topicId, int partition, Row stored)
     {

@@ -36,7 +36,7 @@ internal sealed class QuorumLeadershipTable(QuorumMember quorum) : ILeadershipTa
 
     public async Task<IReadOnlyList<LeadershipRow>> ReadAllAsync() => [.. LeadershipRows.All(await quorum.ReadAsync())];
 
-    public async Task<string?> ReadFingerprintAsync() => LeadershipRows.FingerprintOf(await quorum.ReadAsync());
+    public async Task<LeadershipChanges> ReadChangesAsync(string? cursor) => LeadershipRows.ChangesSince(await quorum.ReadAsync(), cursor);
 
     public async Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId) =>
         [.. LeadershipRows.Of(await quorum.ReadAsync(), topicId).OrderBy(row => row.Partition)];
