@@ -52,14 +52,14 @@ internal sealed class FencedWriter(Cluster cluster, string name, FencedWriter.Hi
             await using Producer producer = app.Client.CreateProducer(new() { DeliveryTimeoutMs = 30_000 });
             await ProduceAsync(producer, hold);
             Task last = ProduceAsync(producer, hold);
-            if (MayFail && World.Chance(10))
+            if (MayFail && World.Chance(30))
             {
                 // A paused process cannot notice that it has lost the lock.
                 StopRelying();
                 app.Pause(World.Between(5_000, 18_000));
                 _pauseCount++;
             }
-            else if (MayFail && World.Chance(10))
+            else if (MayFail && World.Chance(30))
             {
                 // A holder that is cut off keeps working until its client reports the loss.
                 double cutMs = World.Between(15_000, 25_000);
