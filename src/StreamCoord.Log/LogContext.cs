@@ -1,6 +1,8 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Log.Maintenance;
+using StreamCoord.Log.Recovery;
+using StreamCoord.Log.Segments;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.WriteAhead;
@@ -16,7 +18,7 @@ namespace StreamCoord.Log;
 /// <param name="Metrics">The log metrics.</param>
 /// <param name="Space">How full the disk is.</param>
 /// <param name="Stalls">Whether it completes writes.</param>
-/// <param name="Pause">Pauses maintenance during backups.</param>
+/// <param name="Pause">What backups keep from retention and compaction.</param>
 /// <param name="LimitOpenFiles">Closes other logs if the process is nearing its file limit.</param>
 internal sealed record LogContext(
     WriteAheadDisk Disk,
@@ -39,6 +41,15 @@ internal sealed record LogContext(
 
     /// <summary>What the key indexes share.</summary>
     public Keys.KeyIndexes Keys { get; } = new(Options);
+
+    /// <summary>The finished segments that have open files.</summary>
+    public OpenSegments OpenSegments { get; } = new(Disk);
+
+    /// <summary>Bounds what a restart must read.</summary>
+    public RecoveryBudget Recovery { get; } = new(Options.RecoveryBytes);
+
+    /// <summary>Paces all compaction.</summary>
+    public IoBudget CompactionBudget { get; } = new(Time, Options.MaintenanceBytesPerSecond);
 
     /// <summary>The wall clock, for timestamps that are written. Milliseconds since 1970.</summary>
     public long NowMs => Time.GetUtcNow().ToUnixTimeMilliseconds();

@@ -21,4 +21,5 @@ internal static class LogEvents
     public const int NotRepaired = 1016;
     public const int KeyIndexFailed = 1017;
     public const int KeyIndexDamaged = 1018;
+    public const int RecoveryPointFailed = 1019;
 }

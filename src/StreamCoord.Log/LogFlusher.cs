@@ -138,14 +138,16 @@ internal sealed class LogFlusher
     public void NoteAcknowledged(Offset end) => Volatile.Write(ref _acknowledgedEnd, Math.Max(_acknowledgedEnd, end.Value));
 
     /// <summary>See <see cref="PartitionLog.FlushAcknowledgedAsync"/>.</summary>
-    public async ValueTask FlushAcknowledgedAsync()
+    public ValueTask FlushAcknowledgedAsync()
     {
         Offset end = Offset.Min(new Offset(Volatile.Read(ref _acknowledgedEnd)), _owner.EndOffset);
         // The high watermark is compared, because it is published after the flushed offset.
-        if (!_owner.Config.WaitsForFlush || _owner.HighWatermark >= end)
-        {
-            return;
-        }
+        return !_owner.Config.WaitsForFlush || _owner.HighWatermark >= end ? default : FlushToAsync(end);
+    }
+
+    /// <summary>Flushes the log, unless it is durable below an offset by then. A failure only leaves it unflushed.</summary>
+    public async ValueTask FlushToAsync(Offset end)
+    {
         await _context.Io.Appends.RunAsync(_owner.Demand.Flush, () =>
         {
             using (_owner.Writer.Enter())

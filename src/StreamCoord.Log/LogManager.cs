@@ -4,6 +4,7 @@ using StreamCoord.Figures;
 using StreamCoord.Log.Appending;
 using StreamCoord.Log.Following;
 using StreamCoord.Log.Maintenance;
+using StreamCoord.Log.Recovery;
 using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Scrubbing;
 using StreamCoord.Log.Space;
@@ -83,6 +84,8 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         _context.Metrics.Observe(space, stalls);
         _context.Metrics.Observe(_context.Keys, () => _logs.Values.Sum(log => log.KeyLagOffsets));
         _context.Metrics.Observe(io.Scheduler);
+        _context.Metrics.Observe(_context.Recovery);
+        _context.Recovery.Logs = () => _logs.Values;
         stalls.Changed += WakeReaders;
         Gate = new AppendGate(time);
         _idle = TimeSpan.FromMilliseconds(options.IdleCloseMs);
@@ -121,7 +124,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Pauses appends during a backup.</summary>
     public AppendGate Gate { get; }
 
-    /// <summary>Pauses retention and compaction during a backup.</summary>
+    /// <summary>Keeps retention and compaction from the records that a backup still needs.</summary>
     public MaintenancePause Pause => _context.Pause;
 
     /// <summary>
@@ -158,6 +161,8 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
 
     internal LogIo Io => _context.Io;
 
+    internal RecoveryBudget Recovery => _context.Recovery;
+
     /// <summary>The log of a partition. Cheap: nothing is read or created before it is used.</summary>
     public PartitionLog Get(TopicId topicId, int partition, LogConfig config)
     {
@@ -173,6 +178,12 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Whether the disk has files of a partition.</summary>
     public Task<bool> ExistsAsync(TopicId topicId, int partition) =>
         _context.Io.Maintenance.RunAsync(() => _context.Disk.List(DirectoryOf(topicId, partition)).Count > 0);
+
+    /// <summary>Returns the bytes that the recovery of each of these logs would read. Opens none of them.</summary>
+    public Task<long[]> MeasureRecoveryAsync(IReadOnlyList<(TopicId TopicId, int Partition)> logs) =>
+        _context.Io.Reads.RunAsync<long[]>(() =>
+            [.. logs.Select(log => RecoveryPoint.MeasureTail(_context.Disk, DirectoryOf(log.TopicId, log.Partition)))]
+        );
 
     /// <summary>Returns the topics whose logs were opened, read, changed or removed since the previous call, with their rates.</summary>
     /// <param name="elapsed">The time since the previous call.</param>
@@ -221,6 +232,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         _context.Keys.IsStopping = true;
         Gate.Retire();
         await _idleTimer.DisposeAsync();
+        await _context.Recovery.StopAsync();
         // A close must not pass a large write, which would open its log again.
         await _context.Io.Appends.RunAsync(DiskClaim.Last, () => { });
         await Task.WhenAll(_logs.Values.Where(log => log.IsInUse).Select(log => log.CloseAsync()));
@@ -232,6 +244,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     private PartitionLog Make(TopicId topicId, int partition, LogConfig config) =>
         new(_context, DirectoryOf(topicId, partition), config, topicId == _ungated ? null : Gate)
         {
+            Key = (topicId, partition),
             Activity = new LogActivity(topicId, _active),
             RemotePart =
                 Tier is { } tier && IsInternal?.Invoke(topicId) != true ? new(() => new RemoteLog(tier, new(topicId, partition))) : null,
@@ -261,6 +274,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         }
         lock (_limiting)
         {
+            _context.OpenSegments.MakeRoom();
             PartitionLog[] open = _context.Disk.IsNearFileLimit ? [.. _logs.Values.Where(log => log.IsOpen)] : [];
             foreach (PartitionLog log in open.OrderByDescending(log => log.IdleTime).Take((open.Length + 9) / 10))
             {
@@ -272,14 +286,14 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     private async Task CloseIdleAsync()
     {
         PartitionLog[] open = [.. _logs.Values.Where(log => log.IsOpen)];
-        if (open.Length == 0)
-        {
-            return;
-        }
         try
         {
+            if (!_context.OpenSegments.IsEmpty)
+            {
+                _ = _context.Io.Maintenance.RunAsync(_context.OpenSegments.CloseUnused);
+            }
             bool[] closed = await Task.WhenAll(open.Where(log => log.IdleTime >= _idle).Select(log => log.CloseIfIdleAsync(_idle)));
-            if (closed.Count(isClosed => isClosed) == open.Length)
+            if (open.Length > 0 && closed.Count(isClosed => isClosed) == open.Length)
             {
                 _fellIdle?.Invoke();
             }

@@ -158,6 +158,9 @@ public sealed class LogMetrics : IDisposable
         _meter.CreateObservableGauge("streamcoord.log.key_index_lag", sumLag, "{offset}", "Offsets that key indexes have yet to read.");
     }
 
+    internal void Observe(Recovery.RecoveryBudget budget) =>
+        _meter.CreateObservableGauge("streamcoord.log.recovery", () => budget.TotalBytes, "By", "What a restart after a crash must read.");
+
     internal void KeysRead(int count) => _keyReads.Add(count);
 
     internal void ConditionsChecked(int count, int conflicts)

@@ -10,6 +10,9 @@ public sealed class LogOptions
     private static readonly int AutomaticDecompressedBytesMax = (int)
         Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32, 64 * 1024 * 1024, 512 * 1024 * 1024);
 
+    private static readonly int AutomaticCompactionKeysMax = (int)
+        Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32 / 64, 250_000, 50_000_000);
+
     /// <summary>The threads that write and flush partitions.</summary>
     /// <value>8, as Kafka's <c>num.io.threads</c>; flushes are disk-bound.</value>
     [Option("Log:AppendThreads", min: 1, max: 256)]
@@ -40,6 +43,9 @@ public sealed class LogOptions
 
     /// <summary>This many small flushes in ten seconds start the write-ahead log. It stops below a tenth of that.</summary>
     internal int WalFlushesMin { get; init; } = 500;
+
+    /// <summary>What a restart after a crash may have to read, in all logs together: 2 s of a cloud volume.</summary>
+    internal long RecoveryBytes { get; init; } = 256 * 1024 * 1024;
 
     /// <summary>Produce requests are refused while the disk has fewer free bytes; -1 means 1/16 of the disk, at most 256 MiB.</summary>
     /// <value>-1, which leaves room for the writes in flight and for other programs.</value>
@@ -79,6 +85,9 @@ public sealed class LogOptions
     [Option("Log:MaintenanceBytesPerSecond", min: 64 * Sizes.KiB, Zero = "no limit")]
     public long MaintenanceBytesPerSecond { get; set; } = 64 * 1024 * 1024;
 
+    /// <summary>What a compaction reads and writes before it lets other maintenance run.</summary>
+    internal int CompactionStepBytes { get; init; } = 1024 * 1024;
+
     /// <summary>How often all replicas' files are read and checked; 0 for never. Milliseconds.</summary>
     /// <value>604,800,000, a week.</value>
     [Option("Log:ScrubIntervalMs", min: 1_000, Zero = "off")]
@@ -89,10 +98,13 @@ public sealed class LogOptions
     [Option("Log:ScrubBytesPerSecond", min: 64 * Sizes.KiB)]
     public long ScrubBytesPerSecond { get; set; } = 8 * 1024 * 1024;
 
-    /// <summary>Maximum keys per compaction pass; more keys take several passes.</summary>
-    /// <value>1,000,000, about 64 MB while a pass runs.</value>
-    [Option("Log:CompactionKeysMax", min: 1_000)]
-    public int CompactionKeysMax { get; set; } = 1_000_000;
+    /// <summary>Maximum keys per compaction pass; more keys take several passes. 0 means 1/32 of the available memory.</summary>
+    /// <value>0. A key takes about 64 bytes while its pass runs, and two passes can run at once.</value>
+    [Option("Log:CompactionKeysMax", min: 1_000, Zero = "automatic")]
+    public int CompactionKeysMax { get; set; }
+
+    /// <summary><see cref="CompactionKeysMax"/> with 0 resolved.</summary>
+    internal int EffectiveCompactionKeysMax => CompactionKeysMax > 0 ? CompactionKeysMax : AutomaticCompactionKeysMax;
 
     /// <summary>The memory for the newest entries of all key indexes. Above it, they are written to the disk sooner. Bytes.</summary>
     /// <value>64 MiB, enough for six partitions at full speed.</value>

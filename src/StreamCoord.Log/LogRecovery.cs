@@ -78,7 +78,7 @@ internal static partial class LogRecovery
             log.Epochs.TruncateTo(start);
             // A replica that starts after the tier's records was given their producer state.
             log.TryReadSnapshot(start, log.Producers);
-            log.SnapshotOffset = start;
+            log.NoteSnapshot(start, position: 0);
             end = start;
         }
         log.Load(segments, start, end, state);
@@ -152,7 +152,6 @@ internal static partial class LogRecovery
             log.Producers.Clear();
         }
         Offset from = snapshot?.Offset ?? segments[0].BaseOffset;
-        log.SnapshotOffset = from;
         log.Epochs.Restore(state?.Epochs ?? []);
         log.Epochs.TruncateTo(from);
 
@@ -162,8 +161,11 @@ internal static partial class LogRecovery
         {
             int position = i == firstToScan ? snapshot?.Position ?? 0 : 0;
             ScanFinished(context, log, segments[i], position, Offset.Max(from, segments[i].BaseOffset), ref previous);
+            // A restored log can have thousands of segments before its first snapshot.
+            segments[i].TryCloseFiles();
         }
         bool startsInActive = snapshot?.SegmentBase == active.BaseOffset;
+        log.NoteSnapshot(from, startsInActive ? snapshot!.Position : -segments[firstToScan..^1].Sum(each => (long)each.SizeBytes));
         active.Aborted.Restore(startsInActive ? AbortedBefore(active, from) : []);
         Offset gapsBelow = state?.GapsBelow ?? Offset.Zero;
         AnchorCursor? anchors =

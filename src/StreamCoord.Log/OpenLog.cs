@@ -39,6 +39,12 @@ internal sealed class OpenLog
     // Guarded by the log's lock.
     private bool _isActiveNameInDoubt;
 
+    // Where the next recovery starts, from the start of the active segment. Negative in an earlier one. Guarded by the log's lock.
+    private long _snapshotPosition;
+
+    // The epochs that the state file is known to have, or null. Guarded by the log's lock.
+    private EpochStart[]? _storedEpochs;
+
     // Set under the log's lock, before the segments are retired; any thread may read it.
     private volatile bool _isReleased;
 
@@ -107,7 +113,10 @@ internal sealed class OpenLog
     public LoneEpoch? LoneEpoch { get; set; }
 
     /// <summary>The offset of the latest producer snapshot on disk, where recovery starts.</summary>
-    public Offset SnapshotOffset { get; set; }
+    public Offset SnapshotOffset { get; private set; }
+
+    /// <summary>The size of the batches from <see cref="SnapshotOffset"/> on, which the next recovery must read.</summary>
+    public long RecoveryBytes => Segments is [.., Segment active] ? active.SizeBytes - _snapshotPosition : 0;
 
     /// <summary>
     /// True during a roll, a reset or a swap of segments, and after one has failed. The files may then be ahead of this object, so the log
@@ -137,10 +146,17 @@ internal sealed class OpenLog
     /// <summary>Records a corrupt offset, keeping the lowest.</summary>
     public void NoteDamage(Offset from) => DamagedFrom = DamagedFrom is { } before ? Offset.Min(before, from) : from;
 
+    /// <summary>Notes where recovery has started: a position in the active segment, or so many bytes before it.</summary>
+    public void NoteSnapshot(Offset offset, long position) => (SnapshotOffset, _snapshotPosition) = (offset, position);
+
     /// <summary>Initializes the log with the result of recovery.</summary>
     public void Load(IEnumerable<Segment> segments, Offset startOffset, Offset endOffset, LogState? state)
     {
         Volatile.Write(ref _segments, [.. segments]);
+        foreach (Segment finished in Segments.SkipLast(1))
+        {
+            finished.Finish(_context.OpenSegments);
+        }
         StartOffset = startOffset;
         // The tier deletes what is below the readable start, so lost segments or a lost or outdated state file must not raise it. If the
         // tier has no such records, the leader corrects it.
@@ -260,6 +276,7 @@ internal sealed class OpenLog
     {
         SettleFlush();
         IsHalfChanged = true;
+        SaveRecoveredAborts();
         Segments[^1].Seal(next);
         FlushedOffset = EndOffset;
         WriteState();
@@ -296,10 +313,16 @@ internal sealed class OpenLog
             throw;
         }
         _activeSinceMs = _context.Now.SteadyMs;
-        (SnapshotOffset, _flushedPosition) = (baseOffset, 0);
+        (Segment? finished, Offset? replaced) = (Segments.LastOrDefault(), FindInnerSnapshot());
+        (SnapshotOffset, _snapshotPosition, _flushedPosition) = (baseOffset, 0, 0);
         (EndOffset, FlushedOffset) = (Offset.Max(EndOffset, baseOffset), Offset.Max(FlushedOffset, baseOffset));
         Volatile.Write(ref _segments, [.. Segments, segment]);
         IsHalfChanged = false;
+        finished?.Finish(_context.OpenSegments);
+        if (replaced is { } inner && inner < baseOffset)
+        {
+            _context.Disk.Delete(PathOf(SegmentFileName.Snapshot(inner)));
+        }
     }
 
     /// <summary>Raises the start offset; durable on return. Retention later deletes the segments below it.</summary>
@@ -426,6 +449,7 @@ internal sealed class OpenLog
         new CompactionCommit([.. old.Select(segment => segment.BaseOffset)]).Write(_context.Disk, Directory);
         CompactionCommit.Finish(_context.Disk, Directory);
         IsHalfChanged = false;
+        merged.Finish(_context.OpenSegments);
         Volatile.Write(ref _segments, [.. segments[..at], merged, .. segments[(at + old.Count)..]]);
         foreach (Segment segment in old)
         {
@@ -440,25 +464,42 @@ internal sealed class OpenLog
     public void Checkpoint(long unsnapshotBytesMax)
     {
         Flush();
-        if (Segments is not [.., Segment active] || SnapshotOffset == EndOffset || UnsnapshotBytes(active) <= unsnapshotBytesMax)
+        if (RecoveryBytes <= unsnapshotBytesMax || DescribeEnd() is not { } snapshot)
         {
             return;
         }
-        active.Index.Flush();
-        active.Aborted.Save();
-        Offset previous = SnapshotOffset;
-        // Save the epochs before the snapshot: recovery from the snapshot does not read older batches.
-        WriteState();
-        new ProducerSnapshot(EndOffset, active.BaseOffset, active.SizeBytes, active.FirstTimestampMs, active.MaxTimestampMs).Write(
-            _context.Disk,
-            PathOf(SegmentFileName.Snapshot(EndOffset)),
-            Producers
-        );
-        SnapshotOffset = EndOffset;
-        if (previous > active.BaseOffset)
+        Segments[^1].Index.Flush();
+        SaveForSnapshot();
+        Offset? replaced = FindInnerSnapshot();
+        snapshot.Write(_context.Disk, PathOf(SegmentFileName.Snapshot(EndOffset)), Producers);
+        NoteSnapshot(EndOffset, snapshot.Position);
+        if (replaced is { } offset)
         {
-            _context.Disk.Delete(PathOf(SegmentFileName.Snapshot(previous)));
+            _context.Disk.Delete(PathOf(SegmentFileName.Snapshot(offset)));
         }
+    }
+
+    /// <summary>Describes the log's end for a snapshot. Null if the newest one is there already.</summary>
+    public ProducerSnapshot? DescribeEnd() =>
+        Segments is [.., Segment active] && SnapshotOffset != EndOffset
+            ? new(EndOffset, active.BaseOffset, active.SizeBytes, active.FirstTimestampMs, active.MaxTimestampMs)
+            : null;
+
+    /// <summary>
+    /// Makes a flushed file the newest snapshot, unless the log has rolled since or lacks durable records up to it. The caller flushes the
+    /// directory, and then deletes the snapshot that was replaced.
+    /// </summary>
+    public bool TryAdoptSnapshot(ProducerSnapshot snapshot, string draftPath, out Offset? replaced)
+    {
+        replaced = FindInnerSnapshot();
+        if (Segments[^1].BaseOffset != snapshot.SegmentBase || snapshot.Offset > FlushedOffset || snapshot.Offset <= SnapshotOffset)
+        {
+            return false;
+        }
+        SaveForSnapshot();
+        _context.Disk.Rename(draftPath, PathOf(SegmentFileName.Snapshot(snapshot.Offset)));
+        NoteSnapshot(snapshot.Offset, snapshot.Position);
+        return true;
     }
 
     /// <summary>Closes the files as soon as the last reader is done.</summary>
@@ -479,14 +520,37 @@ internal sealed class OpenLog
         open?.Dispose();
     }
 
-    private long UnsnapshotBytes(Segment active) =>
-        SnapshotOffset <= active.BaseOffset
-            ? active.SizeBytes
-            : active.SizeBytes - (active.Index.FloorOffset(SnapshotOffset)?.Position ?? 0);
+    // The snapshot at a segment's start stays as long as the segment. One within it is needed only until the next.
+    private Offset? FindInnerSnapshot() => Segments is [.., Segment active] && SnapshotOffset > active.BaseOffset ? SnapshotOffset : null;
 
-    private void WriteState() =>
-        new LogState(StartOffset, CleanedTo, GapsBelow, Epochs.Entries)
+    // Recovery from a snapshot reads no older batch, so what those would tell it must be durable first.
+    private void SaveForSnapshot()
+    {
+        SaveRecoveredAborts();
+        Segments[^1].Aborted.Save();
+        if (_storedEpochs != Epochs.Snapshot)
         {
-            RemoteStart = ReadableStart < StartOffset ? ReadableStart : null,
-        }.Write(_context.Disk, Directory);
+            WriteState();
+        }
+    }
+
+    // The finished segments of a restored backup have no files with their aborted transactions. Recovery has found them by reading.
+    private void SaveRecoveredAborts()
+    {
+        if (_snapshotPosition < 0)
+        {
+            Array.ForEach(Segments[..^1], segment => segment.Aborted.Save());
+        }
+    }
+
+    private void WriteState()
+    {
+        EpochStart[] epochs = Epochs.Snapshot;
+        _storedEpochs = null;
+        new LogState(StartOffset, CleanedTo, GapsBelow, epochs) { RemoteStart = ReadableStart < StartOffset ? ReadableStart : null }.Write(
+            _context.Disk,
+            Directory
+        );
+        _storedEpochs = epochs;
+    }
 }

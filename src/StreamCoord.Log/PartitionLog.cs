@@ -68,7 +68,7 @@ public sealed partial class PartitionLog
     // The value of Truncations. Raised under Writer, before the files change; any thread may read it.
     private volatile int _truncations;
 
-    // The number of running KeepOpen calls. Raised under Writer and lowered on any thread, both atomically.
+    // The number of holds from HoldOpen. Raised under Writer and lowered on any thread, both atomically.
     private int _scans;
 
     // True once this process has opened the log. Written under Writer; any thread may read it.
@@ -85,6 +85,12 @@ public sealed partial class PartitionLog
 
     // The value of Keys; null until it is needed. Set once, atomically.
     private PartitionKeys? _keys;
+
+    // Completes when the last turn at compaction that was asked for has ended. Replaced atomically.
+    private Task _compacting = Task.CompletedTask;
+
+    // The value of RecoveryBytes. Volatile; written under Writer.
+    private long _recoveryBytes;
 
     // The last compaction check, or null. Written by the maintenance thread; any thread may read it.
     private volatile CompactionLook? _lastLook;
@@ -259,6 +265,9 @@ public sealed partial class PartitionLog
         set => Interlocked.Exchange(ref _compactionLimit, value.Value);
     }
 
+    /// <summary>Bounds what <c>min.compaction.lag.ms</c> keeps.</summary>
+    public HistoryLimit History => field ?? Interlocked.CompareExchange(ref field, new HistoryLimit(), null) ?? field;
+
     /// <summary>The bytes that retention or compaction last kept because of <see cref="RecordHolds"/>.</summary>
     public long HeldSizeBytes => Held.Total;
 
@@ -297,24 +306,23 @@ public sealed partial class PartitionLog
     /// Like <see cref="RecoverAsync"/>, and treats a last batch with an impossible leader epoch as damaged. Call it before any change.
     /// </summary>
     /// <param name="newestAt">Returns the newest epoch in which the log can end at an offset, if that is known. Must not block.</param>
-    public Task RecoverCheckedAsync(Func<Offset, LeaderEpoch> newestAt) =>
-        _context.Io.Reads.RunAsync(() =>
-            UnderLock(log =>
-            {
-                if (_loneEpoch is { } lone && lone.Epoch == LastEpoch && lone.Correct(newestAt(log.EndOffset)) is { } epoch)
+    public Task RecoverCheckedAsync(Func<Offset, LeaderEpoch> newestAt) => _context.Io.Reads.RunAsync(Demand.Recovery, () => UnderLock(
+                log =>
                 {
-                    log.CorrectEpoch(lone.Offset, epoch);
-                    Term.Correct(epoch);
-                    if (log.StartOffset < log.EndOffset)
+                    if (_loneEpoch is { } lone && lone.Epoch == LastEpoch && lone.Correct(newestAt(log.EndOffset)) is { } epoch)
                     {
-                        LogWrongEpoch(_context.Logger, Label, lone.Offset, log.EndOffset, lone.Epoch);
-                        _context.Metrics.Damaged();
-                        Health.NoteDamage(lone.Offset, log.StartOffset);
+                        log.CorrectEpoch(lone.Offset, epoch);
+                        Term.Correct(epoch);
+                        if (log.StartOffset < log.EndOffset)
+                        {
+                            LogWrongEpoch(_context.Logger, Label, lone.Offset, log.EndOffset, lone.Epoch);
+                            _context.Metrics.Damaged();
+                            Health.NoteDamage(lone.Offset, log.StartOffset);
+                        }
                     }
+                    _loneEpoch = null;
                 }
-                _loneEpoch = null;
-            })
-        );
+            ));
 
     /// <summary>Notes that the log continues without some of its records, and that no damaged range stands for them.</summary>
     public void NoteLost() => Health.NoteLost();
@@ -634,7 +642,20 @@ public sealed partial class PartitionLog
     public Task<VerifyReply> VerifyAsync() => _context.Io.Maintenance.RunAsync(() => KeepOpen(Verify));
 
     /// <summary>Runs retention and compaction if they are due.</summary>
-    public Task MaintainAsync() => MaintainAsync(maintenance => maintenance.Run());
+    public async Task MaintainAsync()
+    {
+        await RetainAsync();
+        await CompactAsync();
+    }
+
+    /// <summary>Runs retention if it is due. Does not wait for a compaction.</summary>
+    public async Task RetainAsync()
+    {
+        RecordHolds holds = await FindHoldsAsync();
+        // What compaction waits for may have ended without a change of the log.
+        _lastLook = null;
+        await UnlessRemovedAsync(() => _context.Io.Maintenance.RunAsync(() => new LogMaintenance(_context, this, holds).Run()));
+    }
 
     /// <summary>
     /// Whether compaction may be due: since the last check, the log grew, its configuration changed, or records reached a lag limit. Does
@@ -643,7 +664,28 @@ public sealed partial class PartitionLog
     public bool MayNeedCompaction => Config.Compacts && !IsTiered && _lastLook?.Holds(EndOffset, Config, _context.Now.SteadyMs) != true;
 
     /// <summary>Runs compaction if it is due.</summary>
-    public Task CompactAsync() => MaintainAsync(maintenance => maintenance.RunCompaction());
+    public Task CompactAsync() => CompactUpToAsync(long.MaxValue);
+
+    /// <summary>Runs one pass of compaction if that is due, unless its segments have more than so many bytes.</summary>
+    public async Task<CompactionOutcome> CompactUpToAsync(long passBytesMax)
+    {
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _compacting, turn.Task);
+        try
+        {
+            CompactionOutcome outcome = CompactionOutcome.CaughtUp;
+            if (Config.Compacts)
+            {
+                var compaction = new LogCompaction(_context, this, await FindHoldsAsync(), passBytesMax);
+                await UnlessRemovedAsync(async () => outcome = await compaction.RunAsync());
+            }
+            return outcome;
+        }
+        finally
+        {
+            turn.SetResult();
+        }
+    }
 
     /// <summary>Closes the files of a log that was not used for a while; true when it is closed.</summary>
     public Task<bool> CloseIfIdleAsync(TimeSpan idle) => _context.Io.Maintenance.RunAsync(() => CloseIfIdle(idle));
@@ -687,6 +729,14 @@ public sealed partial class PartitionLog
     internal SegmentFacts[]? UnchangedSegments { get; set; }
 
     internal string Directory { get; }
+
+    internal (TopicId TopicId, int Partition) Key { get; init; }
+
+    /// <summary>The first offset that a running backup has yet to copy, or null.</summary>
+    internal Offset? BackupNeedsFrom => _context.Pause.FindNeeded(Key);
+
+    /// <summary>What the next recovery must read; 0 until this process has opened the log. Any thread.</summary>
+    internal long RecoveryBytes => Volatile.Read(ref _recoveryBytes);
 
     /// <summary>Returns the topic and partition as Kafka writes them, or null if the topic's name is unknown.</summary>
     internal Func<string?>? FindName { get; init; }
@@ -764,19 +814,22 @@ public sealed partial class PartitionLog
     /// <summary>Runs a scan of many segments, which would skip them if the log were closed as idle meanwhile. Any I/O thread.</summary>
     internal T KeepOpen<T>(Func<T> scan)
     {
+        using OpenHold hold = HoldOpen(closesAfterwards: false);
+        return scan();
+    }
+
+    /// <summary>Keeps the log from being closed as idle until the result is disposed. Any I/O thread.</summary>
+    internal OpenHold HoldOpen(bool closesAfterwards)
+    {
         using (Writer.Enter())
         {
             Interlocked.Increment(ref _scans);
         }
-        try
-        {
-            return scan();
-        }
-        finally
-        {
-            Interlocked.Decrement(ref _scans);
-        }
+        return new OpenHold(this, closesAfterwards);
     }
+
+    /// <inheritdoc cref="LogFlusher.FlushToAsync"/>
+    internal ValueTask FlushToAsync(Offset end) => FlushedOffset >= end ? default : _flusher.FlushToAsync(end);
 
     /// <summary>Resets the idle time and returns the open log, or null. Any thread.</summary>
     internal OpenLog? UseIfOpen()
@@ -836,9 +889,24 @@ public sealed partial class PartitionLog
         }
     }
 
+    /// <summary>Like <see cref="UnderLock"/>, but returns false instead if that log has been closed or truncated since.</summary>
+    internal bool TryUnderLock(OpenLog log, Action action)
+    {
+        using (Writer.Enter())
+        {
+            if (log != _open)
+            {
+                return false;
+            }
+            UnderLock(_ => action());
+            return true;
+        }
+    }
+
     /// <summary>Publishes the log's offsets and acknowledges the committed appends.</summary>
     internal void Publish(OpenLog log)
     {
+        CountRecoveryBytes(log.RecoveryBytes);
         Demand.NoteUnflushed(log.UnflushedBytes);
         bool isMoved = Positions.Show(log, Config.WaitsForFlush);
         Activity?.Touch();
@@ -948,12 +1016,21 @@ public sealed partial class PartitionLog
 
     internal Task<RecordHolds> FindHoldsAsync() => FindHolds?.Invoke() ?? Task.FromResult(RecordHolds.None);
 
-    private async Task MaintainAsync(Action<LogMaintenance> run)
+    private void CountRecoveryBytes(long sizeBytes)
     {
-        RecordHolds holds = await FindHoldsAsync();
+        long addedBytes = sizeBytes - _recoveryBytes;
+        if (addedBytes != 0)
+        {
+            Volatile.Write(ref _recoveryBytes, sizeBytes);
+            _context.Recovery.Add(addedBytes);
+        }
+    }
+
+    private async Task UnlessRemovedAsync(Func<Task> maintain)
+    {
         try
         {
-            await _context.Io.Maintenance.RunAsync(() => run(new LogMaintenance(_context, this, holds)));
+            await maintain();
             _keys?.Indexer.Maintain();
         }
         catch (ObjectDisposedException) when (Volatile.Read(ref _removed))
@@ -1086,6 +1163,7 @@ public sealed partial class PartitionLog
             _flusher.Disarm();
             Term.End(ErrorCode.NotLeaderOrFollower, "The partition's log was removed from this node.");
             ReleaseFiles();
+            CountRecoveryBytes(0);
             _context.Disk.DeleteDirectory(Directory);
         }
         Positions.Wake();
@@ -1234,4 +1312,17 @@ public sealed partial class PartitionLog
         "{Directory}: the log was not closed cleanly and will be recovered when it is reopened."
     )]
     private static partial void LogCloseFailed(ILogger logger, Exception exception, string directory);
+
+    /// <summary>See <see cref="HoldOpen"/>.</summary>
+    internal readonly struct OpenHold(PartitionLog log, bool closesAfterwards) : IDisposable
+    {
+        public void Dispose()
+        {
+            Interlocked.Decrement(ref log._scans);
+            if (closesAfterwards)
+            {
+                log.CloseUnlessBusy();
+            }
+        }
+    }
 }

@@ -113,6 +113,12 @@ static async Task<int> RunAsync(string[] args)
             return await SteadyComparison.RunAsync(args[1..]);
         case "disk":
             return await DiskComparison.RunAsync(args[1..]);
+        case "large-silo" when args.Length > 2:
+            await LargeSiloLoad.RunAsync(args[1], args[2], args[3..].Select(text => int.Parse(text, CultureInfo.InvariantCulture)));
+            return 0;
+        case "table-changes":
+            await TableChangesLoad.RunAsync();
+            return 0;
         case "bare-replicas" when args is [_, string text, string directory, string count] && ushort.TryParse(text, out ushort port):
             BareReplicas.Run(port, directory, int.Parse(count, CultureInfo.InvariantCulture));
             return 0;
@@ -187,6 +193,8 @@ static async Task<int> RunAsync(string[] args)
                 compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
                 steady OPTIONS           the same servers at fixed rates: CPU time, and latency from producer to consumer; see its --help
                 disk OPTIONS             records and znodes beside bulk work, on a volume of Disk/clouddisk.sh; see its --help
+                large-silo SILO DIRECTORY [GB ...]   a restart after kill -9 with so much data, a backup's pause, and a stop
+                table-changes            the cost of one change of leader in small and large leadership tables
                 compaction SILO          produce latency while 1 GB is compacted
                 undo SILO                the undo of a deleted topic of 10 GB
                 objects SILO             typed records against JSON by hand

@@ -332,7 +332,7 @@ public sealed class MaintenanceTests
         await using LogHarness harness = await LogHarness.StartAsync(configs: [("cleanup.policy", "compact"), ("segment.bytes", "100")]);
         for (int i = 0; i < 3; i++)
         {
-            await harness.AppendAsync(harness.Record("v", $"key {i}"));
+            await harness.AppendAsync(harness.Record("v", $"key {i / 2}"));
         }
         var paused = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var closed = new ManualResetEventSlim();

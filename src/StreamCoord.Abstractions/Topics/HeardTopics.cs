@@ -70,6 +70,10 @@ public sealed class HeardTopics(ITopicNames heard, TimeProvider time)
         }
     }
 
+    /// <summary>Describes one of all topics, without its configs. Asks its grain only if this silo's cache lacks it.</summary>
+    public ValueTask<TopicReply> FindListedAsync(string name, Func<Task<TopicReply>> ask) =>
+        heard.Describe(name) is { } known ? new(TopicReply.Done(known)) : new(FindAsync(name, ask));
+
     /// <summary>The names of all topics.</summary>
     /// <param name="ask">Calls the catalogue grain.</param>
     public async Task<IReadOnlyCollection<string>> ListAsync(Func<Task<IReadOnlyList<string>>> ask)

@@ -58,6 +58,11 @@ public sealed class ZNodeOptions
     [Option("ZNodes:HistoryMs", min: 0)]
     public long HistoryMs { get; set; } = 86_400_000;
 
+    /// <summary>Older changes are compacted before their time once so many bytes of newer ones exist; 0 for no limit.</summary>
+    /// <value>1,073,741,824, which a new silo copies within seconds.</value>
+    [Option("ZNodes:HistoryBytes", min: 64 * Sizes.KiB, Zero = "no limit")]
+    public long HistoryBytes { get; set; } = Sizes.GiB;
+
     /// <summary>
     /// The log growth between checkpoints, which is replayed at startup. If the last checkpoint was larger, its size is used instead.
     /// </summary>

@@ -66,7 +66,7 @@ internal sealed class MetadataHandler(
                 .Union(CoordinatorTopics.All)
                 .Order(StringComparer.Ordinal)
                 .Where(name => context.Access.Quiet.AllowsTopic(AclOperation.Describe, name))
-                .Select(async name => Answer(name, await heard.FindAsync(name, () => TopicLookup.FindAsync(grains, name)), context))
+                .Select(async name => Answer(name, await heard.FindListedAsync(name, () => TopicLookup.FindAsync(grains, name)), context))
         );
         return [.. topics.Where(topic => topic.ErrorCode is (short)ErrorCode.None or (short)ErrorCode.LeaderNotAvailable)];
     }

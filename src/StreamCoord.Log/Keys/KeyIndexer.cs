@@ -1,6 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Log.Reading;
-using StreamCoord.Log.Segments;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -153,7 +153,7 @@ internal sealed partial class KeyIndexer
         OpenLog log = index.Log;
         index.SkipTo(log.ReadableStart);
         Volatile.Write(ref _builtTo, index.End.Value);
-        if (index.End < log.StartOffset || (index.End < log.EndOffset && MeasureRest(log, index.End) > scanBytesMax))
+        if (index.End < log.StartOffset || (index.End < log.EndOffset && LocalRanges.BytesFrom(log, index.End) > scanBytesMax))
         {
             return false;
         }
@@ -174,11 +174,6 @@ internal sealed partial class KeyIndexer
         Volatile.Write(ref _builtTo, -1);
         return true;
     }
-
-    private static long MeasureRest(OpenLog log, Offset from) =>
-        log.SegmentsFrom(from) is [Segment first, ..] segments
-            ? segments.Sum(segment => (long)segment.SizeBytes) - (first.Index.FloorOffset(from)?.Position ?? 0)
-            : 0;
 
     private bool TryAdd(KeyIndex index, LogScan piece)
     {

@@ -24,6 +24,13 @@ internal sealed class BatchCleaner(LogConfig config, int keysMax, ClockReading n
     /// <summary>Sets the aborted transactions that the next batches may belong to, in the order of their markers.</summary>
     public void UseAborted(IEnumerable<AbortedRange> aborted) => _transactions.Use(aborted);
 
+    /// <summary>Forgets the batches that were cleaned so far, because the log now starts after some of them.</summary>
+    public void Restart()
+    {
+        KeptMarkers.Clear();
+        _transactions.Restart();
+    }
+
     /// <summary>Notes a batch's keys. Returns false if no more fit.</summary>
     public bool TryMap(in BatchHeader header, ReadOnlySpan<byte> batch)
     {

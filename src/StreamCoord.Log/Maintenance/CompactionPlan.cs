@@ -8,27 +8,42 @@ namespace StreamCoord.Log.Maintenance;
 /// <param name="DirtyFrom">The first offset that has not been compacted.</param>
 internal sealed record CompactionPlan(IReadOnlyList<Segment> Candidates, Offset DirtyFrom)
 {
+    /// <summary>A group's segments are all open while it is rewritten.</summary>
+    private const int GroupSegmentsMax = 32;
+
+    /// <summary>A larger segment is not rewritten merely to merge it with much smaller ones.</summary>
+    private const int FreelyMergedBytesMax = 16 * 1024 * 1024;
+
+    /// <summary>The size of the segments that the pass reads.</summary>
+    public long SizeBytes => Candidates.Sum(segment => (long)segment.SizeBytes);
+
     /// <summary>
     /// Plans a pass. Returns null if the dirty ratio is below <c>min.cleanable.dirty.ratio</c> and no dirty data exceeds
-    /// <c>max.compaction.lag.ms</c>. Excludes the active segment, segments that extend beyond <paramref name="limit"/> and segments younger
-    /// than <c>min.compaction.lag.ms</c>. A pass is also due if it can reach the segment <paramref name="outdated"/>.
+    /// <c>max.compaction.lag.ms</c>. Excludes the active segment, and segments that extend beyond the limit's offset. Also excludes those
+    /// younger than <c>min.compaction.lag.ms</c>, unless the limit's bytes follow them. A pass is also due if it can reach the segment
+    /// <paramref name="outdated"/>.
     /// </summary>
     public static CompactionPlan? Make(
         Segment[] segments,
         Offset cleanedTo,
-        Offset limit,
+        (Offset Offset, long HistoryBytes) limit,
         Segment? outdated,
         LogConfig config,
         ClockReading now
     )
     {
+        long laterBytes = segments.Sum(segment => (long)segment.SizeBytes);
         Segment[] candidates =
         [
             .. segments
                 .SkipLast(1)
                 .TakeWhile(segment =>
-                    segment.NextOffset <= limit
-                    && (config.MinCompactionLagMs == 0 || now.AgeMs(segment.ReadNewestMs(now.NowMs)) >= config.MinCompactionLagMs)
+                    segment.NextOffset <= limit.Offset
+                    && (
+                        (laterBytes -= segment.SizeBytes) >= limit.HistoryBytes
+                        || config.MinCompactionLagMs == 0
+                        || now.AgeMs(segment.ReadNewestMs(now.NowMs)) >= config.MinCompactionLagMs
+                    )
                 ),
         ];
         Segment[] dirty = [.. candidates.Where(segment => segment.NextOffset > cleanedTo)];
@@ -70,8 +85,22 @@ internal sealed record CompactionPlan(IReadOnlyList<Segment> Candidates, Offset 
         return Math.Max(dueInMs, 0);
     }
 
-    /// <summary>Splits the candidates that start below <paramref name="end"/> into adjacent groups that each fit in one segment.</summary>
-    public IEnumerable<IReadOnlyList<Segment>> Groups(Offset end, LogConfig config)
+    /// <summary>Splits the candidates that start below <paramref name="end"/> into adjacent groups that each become one segment.</summary>
+    public IEnumerable<Segment[]> Groups(Offset end, LogConfig config) => FillSegments(end, config).SelectMany(SplitOffLarge);
+
+    // A segment is merged only when half as much has followed it, so that each byte is rewritten a few times and not in every pass.
+    private static IEnumerable<Segment[]> SplitOffLarge(Segment[] group)
+    {
+        for (; group is [var first, _, ..] && first.SizeBytes > Math.Max(FreelyMergedBytesMax, 2 * SizeOfRest(group)); group = group[1..])
+        {
+            yield return [first];
+        }
+        yield return group;
+
+        static long SizeOfRest(Segment[] group) => group.Skip(1).Sum(segment => (long)segment.SizeBytes);
+    }
+
+    private IEnumerable<Segment[]> FillSegments(Offset end, LogConfig config)
     {
         var group = new List<Segment>();
         long groupBytes = 0;
@@ -79,11 +108,15 @@ internal sealed record CompactionPlan(IReadOnlyList<Segment> Candidates, Offset 
         {
             if (
                 group.Count > 0
-                && (groupBytes + segment.SizeBytes > config.SegmentBytes || segment.NextOffset - group[0].BaseOffset > int.MaxValue)
+                && (
+                    groupBytes + segment.SizeBytes > config.SegmentBytes
+                    || segment.NextOffset - group[0].BaseOffset > int.MaxValue
+                    || group.Count == GroupSegmentsMax
+                )
             )
             {
-                yield return group;
-                group = [];
+                yield return [.. group];
+                group.Clear();
                 groupBytes = 0;
             }
             group.Add(segment);
@@ -91,7 +124,7 @@ internal sealed record CompactionPlan(IReadOnlyList<Segment> Candidates, Offset 
         }
         if (group.Count > 0)
         {
-            yield return group;
+            yield return [.. group];
         }
     }
 }

@@ -1,34 +1,30 @@
 namespace StreamCoord.Log.Maintenance;
 
-/// <summary>
-/// Throttles background I/O to a byte rate by blocking a caller that gets ahead of it. Use only on the maintenance thread.
-/// </summary>
+/// <summary>Throttles background I/O to a byte rate, which all its callers share. Thread-safe.</summary>
 internal sealed class IoBudget(TimeProvider time, long bytesPerSecond)
 {
-    private long _startedTimestamp = time.GetTimestamp();
-    private long _usedBytes;
+    // The time that the work itself takes counts, but an unused budget does not accumulate beyond this.
+    private static readonly TimeSpan CreditMax = TimeSpan.FromSeconds(1);
 
-    public void Use(long sizeBytes)
+    private readonly Lock _lock = new();
+
+    // When the bytes used so far are paid for, on the monotonic clock. Guarded by _lock.
+    private TimeSpan _paidAt = TimeSpan.MinValue;
+
+    /// <summary>Counts bytes that were read or written, and waits until the rate allows more.</summary>
+    public Task UseAsync(long sizeBytes)
     {
         if (bytesPerSecond == 0)
         {
-            return;
+            return Task.CompletedTask;
         }
-        _usedBytes += sizeBytes;
-        TimeSpan ahead = TimeSpan.FromSeconds((double)_usedBytes / bytesPerSecond) - time.GetElapsedTime(_startedTimestamp);
-        if (ahead > TimeSpan.FromMilliseconds(10))
+        TimeSpan ahead;
+        lock (_lock)
         {
-#pragma warning disable RS0030 // Runs on the dedicated maintenance thread.
-            using var paidOff = new ManualResetEventSlim();
-            using ITimer timer = time.CreateTimer(_ => paidOff.Set(), null, ahead, Timeout.InfiniteTimeSpan);
-            paidOff.Wait();
-#pragma warning restore RS0030
+            TimeSpan now = time.GetElapsedTime(0);
+            _paidAt = (_paidAt > now - CreditMax ? _paidAt : now - CreditMax) + TimeSpan.FromSeconds((double)sizeBytes / bytesPerSecond);
+            ahead = _paidAt - now;
         }
-        else if (ahead < TimeSpan.FromSeconds(-1))
-        {
-            // Unused budget does not accumulate.
-            _startedTimestamp = time.GetTimestamp();
-            _usedBytes = 0;
-        }
+        return ahead > TimeSpan.Zero ? Task.Delay(ahead, time) : Task.CompletedTask;
     }
 }

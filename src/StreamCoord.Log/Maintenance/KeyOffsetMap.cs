@@ -9,7 +9,7 @@ namespace StreamCoord.Log.Maintenance;
 /// </summary>
 internal sealed class KeyOffsetMap(int keysMax)
 {
-    private readonly Dictionary<UInt128, long> _offsets = [];
+    private readonly Dictionary<(ulong, ulong), long> _offsets = [];
 
     /// <summary>True when no further key fits.</summary>
     public bool IsFull => _offsets.Count >= keysMax;
@@ -23,10 +23,11 @@ internal sealed class KeyOffsetMap(int keysMax)
     public bool IsNewest(ReadOnlySpan<byte> key, Offset offset) =>
         !_offsets.TryGetValue(Digest(key), out long newest) || offset.Value >= newest;
 
-    private static UInt128 Digest(ReadOnlySpan<byte> key)
+    // UInt128 would pad each entry by half.
+    private static (ulong, ulong) Digest(ReadOnlySpan<byte> key)
     {
         Span<byte> hash = stackalloc byte[SHA256.HashSizeInBytes];
         SHA256.HashData(key, hash);
-        return BinaryPrimitives.ReadUInt128BigEndian(hash);
+        return (BinaryPrimitives.ReadUInt64BigEndian(hash), BinaryPrimitives.ReadUInt64BigEndian(hash[sizeof(ulong)..]));
     }
 }

@@ -8,7 +8,8 @@ using StreamCoord.Log.Storage;
 namespace StreamCoord.Log.Maintenance;
 
 /// <summary>
-/// One round of log maintenance: file deletion, producer expiration, retention and compaction. Runs on the maintenance thread.
+/// One round of log maintenance: file deletion, producer expiration and retention. Runs on the maintenance thread, where it may come
+/// between two steps of the log's <see cref="LogCompaction"/>.
 /// </summary>
 internal sealed partial class LogMaintenance(LogContext context, PartitionLog owner, RecordHolds holds)
 {
@@ -16,12 +17,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
     private readonly LogConfig _config = owner.Config;
     private readonly bool _isDiskFull = context.Space.Level >= DiskLevel.Full;
 
-    // Compacting a tiered log here could drop a tombstone whose key is still in the tier.
-    private bool CompactsHere => _config.Compacts && !owner.IsTiered && !owner.IsRemote(owner.StartOffset);
-
-    /// <summary>
-    /// Runs the tasks that are due, unless maintenance is paused. After a disk failure, logs it and leaves the work to the next round.
-    /// </summary>
+    /// <summary>Runs the tasks that are due. After a disk failure, logs it and leaves the work to the next round.</summary>
     public void Run()
     {
         if (!_config.Compacts)
@@ -32,61 +28,61 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         {
             return;
         }
-        Run(log =>
-        {
-            // Limits how long pages that another process has reloaded or changed are trusted.
-            Array.ForEach(log.Segments, segment => segment.Validated.Clear());
-            bool hasDeletedFiles = RemoveDeletedFiles(log);
-            owner.UnderLock(open => open.Producers.Expire(context.Options.ProducerIdExpirationMs, _now));
-            LearnTimes(log);
-            Segment[] covered = [];
-            owner.UnderLock(open => covered = ApplyRetention(open, hasDeletedFiles, mayDefer: true));
-            if (covered.Length > 0)
-            {
-                Array.ForEach(covered, context.Disk.PrepareRemoval);
-                // That can take seconds, in which a backup may have begun, or the retention may have been raised.
-                if (context.Pause.IsOn || !ReferenceEquals(owner.Config, _config))
-                {
-                    return;
-                }
-                owner.UnderLock(open => ApplyRetention(open, hasDeletedFiles, mayDefer: false));
-            }
-            if (_isDiskFull)
-            {
-                RemoveDeletedFiles(log);
-            }
-            Compact();
-        });
-    }
-
-    /// <summary>Runs only the compaction step.</summary>
-    public void RunCompaction() => Run(_ => Compact());
-
-    private void Run(Action<OpenLog> work)
-    {
-        if (context.Pause.IsOn)
-        {
-            return;
-        }
-        bool wasOpen = owner.IsOpen;
         try
         {
-            owner.KeepOpen(() =>
-            {
-                work(owner.EnsureOpen());
-                return true;
-            });
+            using PartitionLog.OpenHold hold = owner.HoldOpen(closesAfterwards: !owner.IsOpen);
+            Run(owner.EnsureOpen());
         }
         catch (IOException exception)
         {
             LogFailed(context.Logger, exception, DiskErrors.Describe(exception));
         }
-        finally
+    }
+
+    /// <summary>Loads the largest timestamps of the finished segments.</summary>
+    public static void LearnTimes(OpenLog log, LogConfig config)
+    {
+        foreach (Segment segment in log.Segments.SkipLast(1))
         {
-            if (!wasOpen)
+            if (segment.MaxTimestampMs < 0 && segment.TryAcquire())
             {
-                owner.CloseUnlessBusy();
+                try
+                {
+                    segment.EnsureSealed(config.IndexIntervalBytes);
+                }
+                finally
+                {
+                    segment.Release();
+                }
             }
+        }
+    }
+
+    [LoggerMessage(LogEvents.MaintenanceFailed, LogLevel.Error, "Log maintenance failed and will be retried: {Reason}")]
+    public static partial void LogFailed(ILogger logger, Exception exception, string reason);
+
+    private void Run(OpenLog log)
+    {
+        // Limits how long pages that another process has reloaded or changed are trusted.
+        Array.ForEach(log.Segments, segment => segment.Validated.Clear());
+        bool hasDeletedFiles = RemoveDeletedFiles(log);
+        owner.UnderLock(open => open.Producers.Expire(context.Options.ProducerIdExpirationMs, _now));
+        LearnTimes(log, _config);
+        Segment[] covered = [];
+        owner.UnderLock(open => covered = ApplyRetention(open, hasDeletedFiles, mayDefer: true));
+        if (covered.Length > 0)
+        {
+            Array.ForEach(covered, context.Disk.PrepareRemoval);
+            // That can take seconds, in which the retention may have been raised.
+            if (!ReferenceEquals(owner.Config, _config))
+            {
+                return;
+            }
+            owner.UnderLock(open => ApplyRetention(open, hasDeletedFiles, mayDefer: false));
+        }
+        if (_isDiskFull)
+        {
+            RemoveDeletedFiles(log);
         }
     }
 
@@ -95,7 +91,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
     {
         using (owner.Writer.Enter())
         {
-            return !owner.IsOpen && !CompactsHere && owner.UnchangedSegments is { } segments && CountDue(segments).Count == 0;
+            return !owner.IsOpen && owner.UnchangedSegments is { } segments && CountDue(segments).Count == 0;
         }
     }
 
@@ -115,7 +111,7 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
             {
                 context.Disk.DeleteInSteps(log.PathOf(entry.Name));
             }
-            else if (!_config.IndexesKeys && entry.Name.EndsWith(KeyRunLayout.Suffix, StringComparison.Ordinal))
+            else if (IsObsolete(log, entry.Name))
             {
                 context.Disk.Delete(log.PathOf(entry.Name));
             }
@@ -124,39 +120,27 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         return hasAny;
     }
 
-    private void LearnTimes(OpenLog log)
-    {
-        foreach (Segment segment in log.Segments.SkipLast(1))
-        {
-            if (segment.TryAcquire())
-            {
-                try
-                {
-                    segment.EnsureSealed(_config.IndexIntervalBytes);
-                }
-                finally
-                {
-                    segment.Release();
-                }
-            }
-        }
-    }
+    // A crash can leave a snapshot that was replaced.
+    private bool IsObsolete(OpenLog log, string name) =>
+        SegmentFileName.TryParse(name, SegmentFileName.SnapshotSuffix, out Offset offset)
+            ? log.Segments is [var first, ..] && offset < first.BaseOffset
+            : !_config.IndexesKeys && name.EndsWith(KeyRunLayout.Suffix, StringComparison.Ordinal);
 
     // Returns the due segments that are in the write-ahead log, if it has deferred the deletion because of them.
     private Segment[] ApplyRetention(OpenLog log, bool hasDeletedFiles, bool mayDefer)
     {
         RollForTier(log);
         // The log may have been reopened since its timestamps were loaded outside the lock.
-        LearnTimes(log);
+        LearnTimes(log, _config);
         SegmentFacts[] facts =
         [
             .. log.Segments.Select(segment => new SegmentFacts(segment.NextOffset, segment.SizeBytes, segment.ReadNewestMs(_now.NowMs))
             {
-                WrittenMs = (owner.IsTiered && segment.MaxTimestampMs > _now.NowMs ? segment.Log.ModifiedMs : null) ?? long.MaxValue,
+                WrittenMs = (owner.IsTiered && segment.MaxTimestampMs > _now.NowMs ? segment.ReadModifiedMs() : null) ?? long.MaxValue,
             }),
         ];
         (int count, bool staysReadable) = CountDue(facts);
-        owner.UnchangedSegments = count == 0 && !hasDeletedFiles && !CompactsHere ? facts : null;
+        owner.UnchangedSegments = count == 0 && !hasDeletedFiles ? facts : null;
         if (count == 0)
         {
             return [];
@@ -203,7 +187,20 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
         int unreadable = segments.Take(due).Count(segment => segment.NextOffset <= start);
         (int released, long heldBytes) = holds.Release([.. segments[unreadable..due].Select(each => (each.NextOffset, each.SizeBytes))]);
         owner.Held.NoteExpired(heldBytes);
-        return unreadable + released;
+        return LeaveToBackups(segments[..(unreadable + released)]);
+    }
+
+    // Returns how many of the due segments no backup needs. Producers need the space more than a backup does.
+    private int LeaveToBackups(SegmentFacts[] due)
+    {
+        int CountUnneeded() =>
+            owner.BackupNeedsFrom is { } needed ? due.Count(each => each.NextOffset <= Offset.Max(needed, owner.StartOffset)) : due.Length;
+
+        if (_isDiskFull && CountUnneeded() < due.Length)
+        {
+            context.Pause.Break(owner.Key, due[^1].NextOffset);
+        }
+        return CountUnneeded();
     }
 
     // Only whole segments are deleted, so one must not be much larger or older than the local retention.
@@ -221,77 +218,6 @@ internal sealed partial class LogMaintenance(LogContext context, PartitionLog ow
             }
         }
     }
-
-    private void Compact()
-    {
-        // Compaction first writes a new segment, which must not take the space that the service's own state needs.
-        if (
-            !CompactsHere
-            || (_isDiskFull && Math.Min(owner.EnsureOpen().SizeBytes, _config.SegmentBytes) > context.Space.Usage.FreeBytes / 2)
-        )
-        {
-            return;
-        }
-        owner.UnderLock(RollOverdue);
-        OpenLog log = owner.EnsureOpen();
-        Offset end = owner.EndOffset;
-        try
-        {
-            (CompactionPlan? plan, long dueInMs, bool anchors) = Plan(log);
-            if (plan is not null)
-            {
-                new Compactor(context, owner, log, _config).Run(plan);
-            }
-            // One complete pass must do, because a damaged segment is never rewritten.
-            owner.IsAnchored = anchors;
-            owner.LastLook = new CompactionLook(
-                end,
-                _config,
-                dueInMs > long.MaxValue - _now.SteadyMs ? long.MaxValue : _now.SteadyMs + dueInMs
-            );
-        }
-        catch (ObjectDisposedException) when (log.IsReleased)
-        {
-            // The log was closed, truncated or removed during the pass. Recovery deletes the unfinished files.
-        }
-    }
-
-    private (CompactionPlan? Plan, long DueInMs, bool Anchors) Plan(OpenLog log)
-    {
-        LearnTimes(log);
-        if (_config.MaxCompactionLagMs < long.MaxValue)
-        {
-            foreach (Segment segment in log.Segments.SkipLast(1).Where(segment => segment.NextOffset > log.CleanedTo))
-            {
-                segment.EnsureFirstTimestamp();
-            }
-        }
-        Segment[] dirty = [.. log.Segments.SkipLast(1).Where(segment => segment.NextOffset > log.CleanedTo)];
-        (int released, long heldBytes) = holds.Release([.. dirty.Select(segment => (segment.NextOffset, (long)segment.SizeBytes))]);
-        owner.Held.NoteUncompacted(heldBytes);
-        Offset limit = Offset.Min(owner.LastStableOffset, owner.CompactionLimit);
-        limit = released < dirty.Length ? Offset.Min(limit, dirty[released].BaseOffset) : limit;
-        Segment? outdated = owner.IsAnchored ? null : log.Segments.SkipLast(1).LastOrDefault(each => Compactor.LacksAnchors(log, each));
-        CompactionPlan? plan = CompactionPlan.Make(log.Segments, log.CleanedTo, limit, outdated, _config, _now);
-        bool anchors = outdated is null || plan?.Candidates.Contains(outdated) == true;
-        // A pass may leave something for the next one.
-        return (plan, plan is null ? CompactionPlan.DueInMs(log.Segments, log.CleanedTo, limit, _config, _now) : 0, anchors);
-    }
-
-    private void RollOverdue(OpenLog log)
-    {
-        if (
-            _config.MaxCompactionLagMs < long.MaxValue
-            && log.Segments is [.., { SizeBytes: > 0 } active]
-            && _now.AgeMs(active.FirstTimestampMs) > _config.MaxCompactionLagMs
-        )
-        {
-            log.Roll();
-        }
-    }
-
-    [LoggerMessage(LogEvents.MaintenanceFailed, LogLevel.Error, "Log maintenance failed and will be retried: {Reason}")]
-    private static partial void LogFailed(ILogger logger, Exception exception, string reason);
 
     [LoggerMessage(
         LogEvents.Retained,

@@ -24,15 +24,11 @@ internal sealed class ReplacedFiles(ILogDisk disk) : IDisposable
     }
 
     /// <summary>
-    /// Shrinks the files. Call only after the swap is durable. A file that still has a reader is freed when that closes it.
+    /// Shrinks the files, and yields the cost of each step. Call only after the swap is durable. A file that still has a reader is freed
+    /// when that closes it.
     /// </summary>
-    public void FreeInSteps(IoBudget budget)
-    {
-        foreach ((_, ILogFile file) in _held.Where(held => held.Segment.IsClosed))
-        {
-            file.ShrinkInSteps(() => budget.Use(StepCostBytes));
-        }
-    }
+    public IEnumerable<long> FreeInSteps() =>
+        _held.Where(held => held.Segment.IsClosed).SelectMany(held => held.File.ShrinkInSteps()).Select(_ => (long)StepCostBytes);
 
     public void Dispose() => _held.ForEach(held => held.File.Dispose());
 }

@@ -26,6 +26,9 @@ internal sealed class TransactionCleaner
         }
     }
 
+    /// <summary>Forgets which transactions have records.</summary>
+    public void Restart() => _withRecords.Clear();
+
     /// <summary>Whether a batch's records belong to a transaction that was aborted.</summary>
     public bool IsAborted(in BatchHeader header)
     {

@@ -29,7 +29,8 @@ internal sealed record ProducerSnapshot(Offset Offset, Offset SegmentBase, int P
     /// <summary>The file for a segment that begins at an offset.</summary>
     public static byte[] At(Offset offset, ProducerStates producers) => new ProducerSnapshot(offset, offset, 0, -1, -1).ToBytes(producers);
 
-    private byte[] ToBytes(ProducerStates producers)
+    /// <summary>The content of the file.</summary>
+    public byte[] ToBytes(ProducerStates producers)
     {
         int sizeBytes = FixedSizeBytes + producers.Producers.Values.Sum(entry => ProducerSizeBytes + entry.Batches.Count * BatchSizeBytes);
         byte[] content = new byte[sizeBytes];

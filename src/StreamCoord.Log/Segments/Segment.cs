@@ -7,9 +7,10 @@ namespace StreamCoord.Log.Segments;
 /// <summary>One log file and its index. Stores batches in offset order, starting at <see cref="BaseOffset"/>.</summary>
 /// <remarks>
 /// Owns its two files and opens them lazily. The single writer holds the log's lock. Readers run concurrently between
-/// <see cref="TryAcquire"/> and <see cref="Release"/> and see data up to <see cref="SizeBytes"/>. Data is in the page cache after
-/// <see cref="Write"/> and durable after <see cref="Flush"/>. Invariants: <see cref="BaseOffset"/> &lt;= <see cref="NextOffset"/>, and
-/// visible batches are never modified in place.
+/// <see cref="TryAcquire"/> and <see cref="Release"/> and see data up to <see cref="SizeBytes"/>. After <see cref="Finish"/>, the files may
+/// be closed at any other time, even under the log's lock. Data is in the page cache after <see cref="Write"/> and durable after
+/// <see cref="Flush"/>. Invariants: <see cref="BaseOffset"/> &lt;= <see cref="NextOffset"/>, and visible batches are never modified in
+/// place.
 /// </remarks>
 internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset)
 {
@@ -21,17 +22,28 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     // A read that finds only some of its pages in the cache is repeated, so a large one is made in steps.
     private const int CachedStepBytes = 128 * 1024;
 
-    // Guards the lazy opening of _log and _index, and serializes EnsureSealed. Held during disk I/O.
+    // Guards the opening and closing of _log and _index, and serializes EnsureSealed. Held during disk I/O.
     private readonly Lock _files = new();
 
     // A ring of the most recent write positions. Written under the log's lock; readers use volatile reads.
     private readonly TailMark?[] _tail = new TailMark?[TailMarksMax];
 
-    // The log file. Opened once under _files and disposed by the last Release.
+    // The log file and the index. Written under _files. Disposed by the last Release, or by TryCloseFiles.
     private ILogFile? _log;
-
-    // The index. Opened once under _files and disposed by the last Release.
     private SegmentIndex? _index;
+
+    // Where a finished segment lists its open files, and whether it is listed there. Guarded by _files.
+    private OpenSegments? _openSegments;
+    private bool _isListed;
+
+    // The log file's path after Discard, for a reader that has yet to open it. Guarded by _files.
+    private string? _discardedPath;
+
+    // Set before the log's own reference is released.
+    private volatile bool _isRetired;
+
+    // Whether it was acquired since TakeWasUsed. Only a hint; any thread.
+    private volatile bool _wasUsed;
 
     // The reference count: one per reader or background flush, plus one for the log until Retire. Updated atomically; never rises from 0.
     private int _users = 1;
@@ -98,8 +110,8 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
             }
             lock (_files)
             {
-                ThrowIfClosed();
-                return _log ??= disk.Open(LogPath);
+                PrepareOpening();
+                return _log ??= _discardedPath is null ? disk.Open(LogPath) : disk.OpenRead(_discardedPath);
             }
         }
     }
@@ -114,7 +126,7 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
             }
             lock (_files)
             {
-                ThrowIfClosed();
+                PrepareOpening();
                 return _index ??= SegmentIndex.Open(disk, IndexPath, BaseOffset);
             }
         }
@@ -141,6 +153,7 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
             int seen = Interlocked.CompareExchange(ref _users, users + 1, users);
             if (seen == users)
             {
+                _wasUsed = true;
                 return true;
             }
             users = seen;
@@ -162,7 +175,70 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     }
 
     /// <summary>Releases the log's own reference, so the files close after the last reader.</summary>
-    public void Retire() => Release();
+    public void Retire()
+    {
+        _isRetired = true;
+        Release();
+    }
+
+    /// <summary>Like <see cref="TryAcquire"/>, for the time until the result is disposed.</summary>
+    /// <exception cref="ObjectDisposedException">The segment is already closed.</exception>
+    public Use Acquire()
+    {
+        ObjectDisposedException.ThrowIf(!TryAcquire(), this);
+        return new Use(this);
+    }
+
+    /// <summary>Notes that nothing is appended any more, so that the files need to be open only while they are read.</summary>
+    public void Finish(OpenSegments openSegments)
+    {
+        lock (_files)
+        {
+            _openSegments = openSegments;
+            if (_log is not null || _index is not null)
+            {
+                List();
+            }
+        }
+    }
+
+    /// <summary>Returns whether the segment was acquired since the previous call.</summary>
+    public bool TakeWasUsed()
+    {
+        (bool wasUsed, _wasUsed) = (_wasUsed, false);
+        return wasUsed;
+    }
+
+    /// <summary>Closes a finished segment's files until its next use. Returns false if they are in use. Never waits for a lock.</summary>
+    public bool TryCloseFiles()
+    {
+        if (_files.IsHeldByCurrentThread || !_files.TryEnter())
+        {
+            return false;
+        }
+        try
+        {
+            // A read at a mark must not block, so it expects an open file.
+            Array.Clear(_tail);
+            // A reader counts itself before it reads the fields, and this clears them before it reads the count. So either it waits for
+            // the lock, or it is seen here.
+            (ILogFile? log, SegmentIndex? index) = (Interlocked.Exchange(ref _log, null), Interlocked.Exchange(ref _index, null));
+            if (Volatile.Read(ref _users) != 1 || _isRetired)
+            {
+                (_log, _index) = (log, index);
+                // The last reader of a retired segment closes it.
+                return _isRetired;
+            }
+            _isListed = false;
+            log?.Dispose();
+            index?.Dispose();
+            return true;
+        }
+        finally
+        {
+            _files.Exit();
+        }
+    }
 
     /// <summary>Starts a scan up to the segment's current size. The caller disposes the scanner.</summary>
     /// <param name="position">The file position of the first batch.</param>
@@ -301,7 +377,21 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
 
     /// <summary>True if a finished segment's seal proves that its last batches, or the next segment, are lost.</summary>
     public bool LacksEnd() =>
-        Index.FindLastAnchor() is { } seal && (seal.Position > SizeBytes || (seal.Position == SizeBytes && seal.BaseOffset < NextOffset));
+        FindLastAnchor() is { } seal && (seal.Position > SizeBytes || (seal.Position == SizeBytes && seal.BaseOffset < NextOffset));
+
+    /// <summary>See <see cref="SegmentIndex.FindLastAnchor"/>.</summary>
+    public IndexEntry? FindLastAnchor()
+    {
+        using Use use = Acquire();
+        return Index.FindLastAnchor();
+    }
+
+    /// <summary>See <see cref="ILogFile.ModifiedMs"/>.</summary>
+    public long? ReadModifiedMs()
+    {
+        using Use use = Acquire();
+        return Log.ModifiedMs;
+    }
 
     /// <summary>Restores the recovered state at a file position and drops the index entries from there on.</summary>
     public void Resume(int position, Offset nextOffset, long maxTimestampMs, long firstTimestampMs)
@@ -343,6 +433,7 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     {
         if (FirstTimestampMs < 0)
         {
+            using Use use = Acquire();
             using BatchScanner scanner = Scan(0, BaseOffset);
             FirstTimestampMs = scanner.Next() == ScanResult.Batch ? scanner.Header.MaxTimestampMs : -1;
         }
@@ -353,19 +444,38 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
     /// Returns <paramref name="nowMs"/> if neither is known.
     /// </summary>
     public long ReadNewestMs(long nowMs) =>
-        MaxTimestampMs >= 0 || (SizeBytes == 0 && !LacksEnd()) ? MaxTimestampMs : Log.ModifiedMs ?? nowMs;
+        MaxTimestampMs >= 0 || (SizeBytes == 0 && !LacksEnd()) ? MaxTimestampMs : ReadModifiedMs() ?? nowMs;
 
     /// <summary>Deletes the indexes and snapshot, and renames the log file with a timestamp for delayed deletion.</summary>
     public void Discard(long nowMs)
     {
-        disk.Rename(LogPath, Path.Combine(directory, SegmentFileName.Deleted(BaseOffset, nowMs)));
+        string path = Path.Combine(directory, SegmentFileName.Deleted(BaseOffset, nowMs));
+        lock (_files)
+        {
+            disk.Rename(LogPath, path);
+            _discardedPath = path;
+        }
         disk.Delete(IndexPath);
         disk.Delete(AbortedPath);
         disk.Delete(Path.Combine(directory, SegmentFileName.Snapshot(BaseOffset)));
     }
 
-    // Compaction reads without a reference. Opening a file after the last release would leak it, or recreate a deleted file.
-    private void ThrowIfClosed() => ObjectDisposedException.ThrowIf(Volatile.Read(ref _users) <= 0, this);
+    private void PrepareOpening()
+    {
+        // Opening a file after the last release would leak it, or recreate a deleted file.
+        ObjectDisposedException.ThrowIf(Volatile.Read(ref _users) <= 0, this);
+        List();
+    }
+
+    private void List()
+    {
+        if (_openSegments is not null && !_isListed)
+        {
+            _isListed = true;
+            _openSegments.Add(this);
+            _openSegments.MakeRoom();
+        }
+    }
 
     // A cache miss invalidates all ranges, because readahead reloads more pages than the reader checks.
     private bool NoteCached(bool isCached)
@@ -402,5 +512,11 @@ internal sealed class Segment(ILogDisk disk, string directory, Offset baseOffset
         indexer.Seal(new IndexEntry(NextOffset, _sizeBytes, maxTimestampMs), isAfterGap: end < NextOffset);
         WriteIndexIfThereIsRoom();
         return maxTimestampMs;
+    }
+
+    /// <summary>A reference that keeps the files open.</summary>
+    internal readonly struct Use(Segment segment) : IDisposable
+    {
+        public void Dispose() => segment.Release();
     }
 }

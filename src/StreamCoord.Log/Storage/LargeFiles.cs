@@ -14,19 +14,19 @@ public static class LargeFiles
         if (disk.Exists(path))
         {
             using ILogFile file = disk.Open(path);
-            file.ShrinkInSteps();
+            foreach (long _ in file.ShrinkInSteps()) { }
         }
         disk.Delete(path);
     }
 
-    /// <summary>Shrinks a file to at most one step. The file must have no readers.</summary>
-    internal static void ShrinkInSteps(this ILogFile file, Action? afterStep = null)
+    /// <summary>Shrinks a file to at most one step, and yields its length after each. The file must have no readers.</summary>
+    internal static IEnumerable<long> ShrinkInSteps(this ILogFile file)
     {
         // Truncating within a page cache folio (at most 2 MiB, aligned) zeroes the rest of it, even while a socket is still sending it.
         for (long left = (file.LengthBytes - 1) / StepBytes * StepBytes; left > 0; left -= StepBytes)
         {
             file.SetLength(left);
-            afterStep?.Invoke();
+            yield return left;
         }
     }
 }

@@ -88,8 +88,8 @@ internal sealed record Setup
             CompactionIntervalMs = HasBrokers ? 3_000 : 15_000,
             IdleCloseMs = 4_000,
             ScrubIntervalMs = ScrubIntervalMs,
-            // The limit blocks its thread on a timer.
-            MaintenanceBytesPerSecond = 0,
+            CompactionStepBytes = 2 * 1024,
+            RecoveryBytes = 8 * 1024,
             KeyTableEntriesMax = Keys?.TableEntriesMax ?? int.MaxValue,
             KeyHashMask = Keys?.HashMask ?? ulong.MaxValue,
         };

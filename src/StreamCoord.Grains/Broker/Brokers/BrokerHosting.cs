@@ -22,10 +22,11 @@ public static class BrokerHosting
     public static ISiloBuilder AddBrokers(this ISiloBuilder silo)
     {
         silo.Services.AddParticipant<Metadata>();
-        silo.Services.AddParticipant<CompactionRounds>();
+        silo.Services.AddReportingParticipant<CompactionRounds>();
+        silo.Services.AddReportingParticipant<Partitions.StartupRecovery>();
         silo.Services.AddParticipant<ScrubRounds>();
         silo.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ScrubRounds>());
-        silo.Services.AddSingleton<IProblemSource, Partitions.KeyIndexProblems>();
+        silo.Services.AddSingleton<IProblemSource, Partitions.KeyIndexProblems>().AddSingleton<IProblemSource, ZNodes.HistoryProblems>();
         silo.Services.AddSingleton<IProblemSource, SiloProblems>().AddSingleton<IProblemSource, PartitionProblems>();
         silo.Services.AddParticipant<ReplicaConfigs>();
         silo.Services.AddParticipant<UnnamedTopics>();

@@ -8,6 +8,7 @@ using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.ZNodes;
 using StreamCoord.Log;
 using StreamCoord.Log.Storage;
 using StreamCoord.Log.Tiering;
@@ -38,7 +39,7 @@ public static class PartitionHosting
             provider.GetRequiredService<IOptions<LogOptions>>().Value,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<LogManager>>(),
-            collectsWhenIdle ? GiveMemoryBack : null,
+            collectsWhenIdle ? () => GiveMemoryBack(provider.GetService<ClientReads>()) : null,
             TreePartition.TopicId
         )
         {
@@ -71,6 +72,10 @@ public static class PartitionHosting
     }
 
     // An idle silo allocates too little to trigger a collection, so earlier garbage would stay in memory: about 70 MB after writing to
-    // 10,000 partitions.
-    private static void GiveMemoryBack() => GC.Collect(GC.MaxGeneration, GCCollectionMode.Aggressive, blocking: true, compacting: true);
+    // 10,000 partitions. Only a blocking collection returns all of it, and that would stop the readers of a large tree for seconds.
+    private static void GiveMemoryBack(ClientReads? reads)
+    {
+        bool mayBlock = reads?.TakeAny() != true;
+        GC.Collect(GC.MaxGeneration, mayBlock ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, mayBlock, compacting: mayBlock);
+    }
 }

@@ -10,7 +10,7 @@ using StreamCoord.Log.Space;
 namespace StreamCoord.Grains.Partitions;
 
 /// <summary>
-/// Periodically runs retention and compaction on each local replica in turn, with its topic's current configuration. Never touches
+/// Periodically runs retention on each local replica in turn, with its topic's current configuration. Never touches
 /// uncommitted records. While the disk is full, the rounds are more frequent, so that a lower retention frees space at once.
 /// </summary>
 internal sealed class PartitionMaintenance(
@@ -45,7 +45,7 @@ internal sealed class PartitionMaintenance(
                 stopping.ThrowIfCancellationRequested();
                 if (await replicas.FindAsync(topicId, row.Partition) is { } replica && (replica.IsConfigured || replica.IsInternal))
                 {
-                    await replica.Log.MaintainAsync();
+                    await replica.Log.RetainAsync();
                     if (replica.HasLostEnd)
                     {
                         // A new epoch reports the loss. By the partition's next use, no backup may have the records any more.

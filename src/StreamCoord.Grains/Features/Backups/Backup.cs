@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Backups;
 internal sealed partial class Backup(
     IGrainFactory grains,
     LeadershipCache rows,
-    IReadOnlyList<IBackupNodeGrain> silos,
+    BackupPauses pauses,
     BackupManifest manifest,
     IReadOnlyList<PartitionCut> cuts,
     Zxid zxid,
@@ -18,10 +18,22 @@ internal sealed partial class Backup(
     ILogger logger
 ) : IBackup
 {
-    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(10);
+    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(2);
 
     private readonly CancellationTokenSource _ended = new();
     private Task _signs = Task.CompletedTask;
+
+    // The smallest topics come first, so that retention is soon free again for most of them.
+    private readonly PartitionCut[] _cuts =
+    [
+        .. cuts.GroupBy(cut => cut.TopicId).OrderBy(topic => topic.Sum(cut => cut.SizeBytes)).SelectMany(topic => topic),
+    ];
+
+    // The index of the cut that is being copied, and the first offset that is still needed of it.
+    private volatile Tuple<int, Offset> _progress = new(0, Offset.Zero);
+
+    // Why the heartbeats have ended the backup, or null.
+    private volatile BackupFailedException? _failure;
 
     /// <inheritdoc/>
     public Zxid Zxid => zxid;
@@ -36,34 +48,15 @@ internal sealed partial class Backup(
     public async Task WriteAsync(Stream output, CancellationToken cancellationToken)
     {
         _signs = KeepMaintenanceAwayAsync();
-        await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
-        var files = new BackupFiles(archive, manifest.TakenAt);
-        using var segment = new MemoryStream();
-        BackupManifest written = manifest;
-        foreach (PartitionCut cut in cuts)
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ended.Token);
+        try
         {
-            UploadedPart? uploaded = FindUploaded is null ? null : await FindUploaded(cut, cancellationToken);
-            written = uploaded is null ? written : written with { Version = BackupManifest.NewestVersion, Tier = uploaded.Owner };
-            Zxid? renamed = rows.Bindings.FindLastChange(cut.TopicId);
-            await new PartitionCopy(
-                grains.GetGrain<IPartitionGrain>(cut.Partition.ToString()),
-                cut,
-                zxid,
-                segment,
-                files,
-                time,
-                uploaded
-            ).RunAsync(cancellationToken);
-            // A partition is read by its name, which may have belonged to another topic meanwhile.
-            bool hasKeptName =
-                rows.FindNamed(cut.TopicId, cut.Partition) is not null && rows.Bindings.FindLastChange(cut.TopicId) == renamed;
-            if (cut.End > (uploaded?.End ?? cut.Start) && !hasKeptName)
-            {
-                throw new BackupFailedException($"Topic '{cut.Partition.Topic}' was deleted during the backup. Take the backup again.");
-            }
+            await WriteArchiveAsync(output, stop.Token);
         }
-        await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
-        LogWritten(logger, manifest.BackupId, files.WrittenBytes);
+        catch (OperationCanceledException) when (_failure is { } failure)
+        {
+            throw failure;
+        }
     }
 
     /// <inheritdoc/>
@@ -72,7 +65,49 @@ internal sealed partial class Backup(
         await _ended.CancelAsync();
         await _signs;
         _ended.Dispose();
-        await NotifyAsync(silo => silo.End(manifest.BackupId));
+        await pauses.EndAsync();
+    }
+
+    private async Task WriteArchiveAsync(Stream output, CancellationToken cancellationToken)
+    {
+        await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
+        var files = new BackupFiles(archive, manifest.TakenAt);
+        using var segment = new MemoryStream();
+        BackupManifest written = manifest;
+        foreach ((int index, PartitionCut cut) in _cuts.Index())
+        {
+            _progress = new(index, Offset.Zero);
+            UploadedPart? uploaded = FindUploaded is null ? null : await FindUploaded(cut, cancellationToken);
+            written = uploaded is null ? written : written with { Version = BackupManifest.NewestVersion, Tier = uploaded.Owner };
+            Zxid? renamed = rows.Bindings.FindLastChange(cut.TopicId);
+            IPartitionGrain partition = grains.GetGrain<IPartitionGrain>(cut.Partition.ToString());
+            var copy = new PartitionCopy(partition, cut, zxid, segment, files, time, uploaded)
+            {
+                Advanced = next => _progress = new(index, next),
+            };
+            await copy.RunAsync(cancellationToken);
+            if (copy.HasMissedRecords && pauses.MayHaveLapsed)
+            {
+                throw new BackupFailedException(
+                    $"Records of {cut.Partition} were deleted while a silo could not be reached. Take the backup again."
+                );
+            }
+            // A partition is read by its name, which may have belonged to another topic meanwhile.
+            bool hasKeptName =
+                rows.FindNamed(cut.TopicId, cut.Partition) is not null && rows.Bindings.FindLastChange(cut.TopicId) == renamed;
+            if (cut.End > (uploaded?.End ?? cut.Start) && !hasKeptName)
+            {
+                throw new BackupFailedException($"Topic '{cut.Partition.Topic}' was deleted during the backup. Take the backup again.");
+            }
+        }
+        _progress = new(_cuts.Length, Offset.Zero);
+        // A pause may have ended since the last heartbeat.
+        if (await ExtendPausesAsync() is { } failure)
+        {
+            throw failure;
+        }
+        await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
+        LogWritten(logger, manifest.BackupId, files.WrittenBytes);
     }
 
     private async Task KeepMaintenanceAwayAsync()
@@ -80,10 +115,11 @@ internal sealed partial class Backup(
         using var timer = new PeriodicTimer(HeartbeatInterval, time);
         try
         {
-            while (await timer.WaitForNextTickAsync(_ended.Token))
+            while (_failure is null && await timer.WaitForNextTickAsync(_ended.Token))
             {
-                await NotifyAsync(silo => silo.KeepMaintenanceAway(manifest.BackupId));
+                _failure = await ExtendPausesAsync();
             }
+            await _ended.CancelAsync();
         }
         catch (OperationCanceledException)
         {
@@ -91,23 +127,23 @@ internal sealed partial class Backup(
         }
     }
 
-    private async Task NotifyAsync(Func<IBackupNodeGrain, Task> tell)
+    private async Task<BackupFailedException?> ExtendPausesAsync()
     {
-        try
-        {
-            await Task.WhenAll(silos.Select(tell));
-        }
-        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException)
-        {
-            // A cancelled call must not stop the heartbeats either. The unreachable silo's partitions have moved to silos that were
-            // notified.
-            LogNotTold(logger, failure.Message);
-        }
+        (int index, Offset from) = _progress;
+        ArraySegment<PartitionCut> left = new(_cuts, index, _cuts.Length - index);
+        var needs = new BackupNeeds(
+            [.. left.Select(cut => cut.TopicId).Distinct()],
+            left is [var first, ..] ? first.Partition.Partition : 0,
+            from
+        );
+        return await pauses.ExtendAsync(needs) is { } full
+            ? new(
+                $"The disk of broker {full} is full, so its retention has deleted records that the backup had yet to copy. "
+                    + "Free some space, and take the backup again."
+            )
+            : null;
     }
 
     [LoggerMessage(3011, LogLevel.Information, "Backup {BackupId} completed: {SizeBytes} bytes.")]
     private static partial void LogWritten(ILogger logger, Guid backupId, long sizeBytes);
-
-    [LoggerMessage(3012, LogLevel.Warning, "Failed to extend or end a silo's maintenance pause for a backup: {Reason}")]
-    private static partial void LogNotTold(ILogger logger, string reason);
 }

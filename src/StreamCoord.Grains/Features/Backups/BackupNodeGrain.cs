@@ -8,11 +8,11 @@ namespace StreamCoord.Grains.Backups;
 [Reentrant, NodePlacement, GrainType("backup-node")]
 internal sealed class BackupNodeGrain(LogManager logs) : Grain, IBackupNodeGrain
 {
+    /// <summary>The lease on the maintenance pause. A running backup renews it many times within this period.</summary>
+    public static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(60);
+
     /// <summary>The longest pause of appends: far longer than recording a backup point takes, but below client timeouts.</summary>
     private static readonly TimeSpan HoldMax = TimeSpan.FromSeconds(5);
-
-    /// <summary>The lease on the maintenance pause. A running backup renews it several times within this period.</summary>
-    private static readonly TimeSpan PauseMax = TimeSpan.FromSeconds(60);
 
     public Task<bool> Hold(Guid backup)
     {

@@ -19,6 +19,7 @@ internal sealed partial class Backups(
     IGrainFactory grains,
     LeadershipCache rows,
     IClusterNodes nodes,
+    IClusterManifestProvider manifests,
     ServiceTree tree,
     ClusterIdentity identity,
     TimeProvider time,
@@ -95,7 +96,13 @@ internal sealed partial class Backups(
             new Backup(
                 grains,
                 rows,
-                silos,
+                new BackupPauses(
+                    id,
+                    [.. alive.Select(replica => replica.Node)],
+                    grains,
+                    () => nodes.WithGrain(manifests, BackupNeedsGrain.TypeName),
+                    logger
+                ),
                 BackupManifest.Of(id, identity.ClusterId, zxid.Value, takenAt, noted.All) with
                 {
                     Secured = security?.IsSecured == true,

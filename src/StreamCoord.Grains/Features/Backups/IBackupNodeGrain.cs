@@ -17,7 +17,7 @@ internal interface IBackupNodeGrain : IGrainWithStringKey
     [Alias("Release")]
     Task<bool> Release(Guid backup);
 
-    /// <summary>Extends the maintenance pause.</summary>
+    /// <summary>Extends the maintenance pause, if either of the two silos lacks <see cref="IBackupNeedsGrain"/>.</summary>
     [Alias("KeepMaintenanceAway")]
     Task KeepMaintenanceAway(Guid backup);
 

@@ -41,6 +41,12 @@ internal sealed class PartitionCopy(
     private LeaderEpoch _epoch = cut.Epoch;
     private bool _isComplete;
 
+    /// <summary>Receives the offset below which no record is needed any more.</summary>
+    public Action<Offset>? Advanced { get; init; }
+
+    /// <summary>True if records were deleted before they could be copied.</summary>
+    public bool HasMissedRecords => _start > cut.Start;
+
     /// <summary>Copies the partition.</summary>
     /// <exception cref="BackupFailedException">The partition could not be read.</exception>
     public async Task RunAsync(CancellationToken cancellationToken)
@@ -94,6 +100,7 @@ internal sealed class PartitionCopy(
                     await FinishSegmentAsync(cancellationToken);
                 }
             }
+            Advanced?.Invoke(_next);
         }
     }
 

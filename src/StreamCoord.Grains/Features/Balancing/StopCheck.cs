@@ -2,6 +2,7 @@ using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Problems;
 using StreamCoord.Grains.Replicas;
@@ -62,10 +63,10 @@ internal sealed class StopCheck(
                 nodes.Alive,
                 quorum is null ? [] : (await quorum.DescribeAsync()).Members
             );
-            return verdict.Obstacles is [] && await FindRelayedLinkAsync(broker) is { } link
+            return verdict.Obstacles is [] && problems is not null
                 ? verdict with
                 {
-                    Obstacles = [link],
+                    Obstacles = [.. FindUnseen(broker, await problems.ListAsync())],
                 }
                 : verdict;
         }
@@ -78,12 +79,18 @@ internal sealed class StopCheck(
         }
     }
 
-    // A relay keeps all replicas in sync, so the rules cannot see the fault. With more silos, another one would take over the relaying.
-    private async Task<string?> FindRelayedLinkAsync(NodeId broker)
+    // The rules cannot see these faults, because all replicas are still listed as in sync.
+    private IEnumerable<string> FindUnseen(NodeId broker, IReadOnlyCollection<ClusterProblem> listed)
     {
         NodeId[] others = [.. nodes.Alive.Select(each => each.Node).Where(node => node != broker).OrderBy(node => node.Value)];
-        return others is [var one, var other] && problems is not null && BrokenLinks.IsListed(await problems.ListAsync(), one, other)
-            ? $"Brokers {one} and {other} reach each other only through this one. Repair the network between them first."
-            : null;
+        // With more silos, another one would take over the relaying.
+        if (others is [var one, var other] && BrokenLinks.IsListed(listed, one, other))
+        {
+            yield return $"Brokers {one} and {other} reach each other only through this one. Repair the network between them first.";
+        }
+        foreach (ClusterProblem problem in listed.Where(each => each.Kind == StartupRecovery.Recovering && each.Subject != $"{broker}"))
+        {
+            yield return $"{problem.Message} Wait until it is ready.";
+        }
     }
 }

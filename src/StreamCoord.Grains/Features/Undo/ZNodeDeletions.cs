@@ -7,6 +7,7 @@ using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
+using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.Undo;
 
@@ -16,12 +17,15 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
     private const int ReadBytesMax = 256 * 1024;
     private const int ListedMax = 1_000;
 
-    // Scans take turns, so that together they use one core. Also guards the two fields below.
+    // Scans take turns, so that together they use one core. Also guards the three fields below.
     private readonly SemaphoreSlim _turn = new(1, 1);
 
     // Each import leaves a deleted child of /zookeeper behind.
     private readonly DeletionRuns _runs = new(path => path != ZNodePath.ZooKeeper && !IsReserved(path, options.ServiceRoot));
     private Offset _next;
+
+    // The time of the last compacted batch that a listing has met. A deletion that seems to begin soon after may have begun before it.
+    private long? _cutMs;
 
     private static long SubtreeBytesMax => Math.Min(256L << 20, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 8);
 
@@ -36,7 +40,7 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
                 // Starts earlier, so that the rest of an expired deletion is not taken for a whole one.
                 for (_next = await FindAsync(sinceMs - DeletionRuns.PauseMsMax, Offset.Max(_next, log.StartOffset), end); _next < end; )
                 {
-                    _next = await VisitAsync(_next, _runs.Apply, stop);
+                    _next = await VisitAsync(_next, _runs.Apply, cutMs => _cutMs = cutMs, stop);
                 }
                 // A queue that is drained again and again must not fill the list.
                 return _runs
@@ -53,10 +57,18 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
         InTurnAsync(
             async () =>
             {
+                if (run.FirstMs - _cutMs <= DeletionRuns.PauseMsMax)
+                {
+                    throw new CopyRefusedException(
+                        ZNodeError.BadArguments,
+                        $"The history of znodes was cut short, and may lack the beginning of the deletion of {run.Root}. "
+                            + "Use 'streamcoord backups restore --path'. To keep more history, raise ZNodes:HistoryBytes."
+                    );
+                }
                 var replay = new SubtreeReplay(run, SubtreeBytesMax);
                 for (Offset next = log.StartOffset; next <= run.Last; )
                 {
-                    next = await VisitAsync(next, replay.Apply, stop);
+                    next = await VisitAsync(next, replay.Apply, compacted: null, stop);
                 }
                 return replay;
             },
@@ -101,7 +113,7 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
     }
 
     // Returns the offset to continue from.
-    private async Task<Offset> VisitAsync(Offset from, Action<LoggedRecord> visit, CancellationToken stop)
+    private async Task<Offset> VisitAsync(Offset from, Action<LoggedRecord> visit, Action<long>? compacted, CancellationToken stop)
     {
         stop.ThrowIfCancellationRequested();
         using RecordData data = await log.ReadAsync(from, ReadBytesMax);
@@ -109,6 +121,12 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
         Offset? next = null;
         while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch))
         {
+            // A compacted batch follows a gap, or has lost its first record, which has the zxid.
+            bool isWhole = header.BaseOffset <= (next ?? from) && header.RecordCount == header.LastOffsetDelta + 1;
+            if (!isWhole)
+            {
+                compacted?.Invoke(header.MaxTimestampMs);
+            }
             next = header.NextOffset;
             Zxid? zxid = null;
             using var records = new RecordReader(batch);

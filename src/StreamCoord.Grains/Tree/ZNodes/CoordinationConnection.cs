@@ -423,6 +423,7 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
 
     private ZNodeReply? TryRead(ZNodeCaller caller, ReadOperation operation, bool watch, LogData? fromLog, out string? missingPath)
     {
+        _service.ClientReads.Note(caller);
         ZNodeTree tree = _service.Tree;
         lock (tree.Gate)
         {

@@ -20,6 +20,7 @@ internal sealed class CoordinationService(
     TreeLease lease,
     TreeHistory history,
     ColdReads coldReads,
+    ClientReads clientReads,
     ZNodeOptions options,
     CallbackGuard? callbacks = null,
     SessionClients? clients = null,
@@ -42,6 +43,8 @@ internal sealed class CoordinationService(
 
     /// <summary>This silo's committed tree.</summary>
     public ZNodeTree Tree => feed.Tree;
+
+    internal ClientReads ClientReads => clientReads;
 
     /// <summary>Loads data that no grain on this silo has cached.</summary>
     public ColdReads ColdReads => coldReads;
@@ -231,6 +234,7 @@ internal sealed class CoordinationService(
         {
             await lease.RequireAsync();
         }
+        clientReads.Note(caller);
         LogData? fromLog = null;
         while (true)
         {

@@ -35,14 +35,25 @@ internal sealed class TreeLog
     // The epoch that RaiseEpochAsync was last asked to exceed.
     private volatile int _raisedAbove;
 
-    public TreeLog(LogManager logs, InternalTopics topics, ReplicaRegistry replicas, IGrainFactory grains, TimeProvider time)
+    public TreeLog(
+        LogManager logs,
+        InternalTopics topics,
+        ReplicaRegistry replicas,
+        IGrainFactory grains,
+        ZNodeOptions options,
+        TimeProvider time
+    )
     {
         (_replicas, _grains, _time) = (replicas, grains, time);
         TopicDescription topic = topics.Describe(IZNodeTreeGrain.TreeName)!;
         _log = logs.Get(topic.TopicId, 0, LogConfig.From(topic.Configs));
         // The whole log is needed until there is a checkpoint.
         _log.CompactionLimit = Offset.Zero;
+        _log.History.BytesMax = options.HistoryBytes > 0 ? options.HistoryBytes : long.MaxValue;
     }
+
+    /// <inheritdoc cref="Log.Maintenance.HistoryLimit.CutMs"/>
+    public long? HistoryCutMs => _log.History.CutMs;
 
     /// <summary>Cancelled when this silo stops receiving the log. See <see cref="ReplicaRegistry.Left"/>.</summary>
     public CancellationToken Left => _replicas.Left;

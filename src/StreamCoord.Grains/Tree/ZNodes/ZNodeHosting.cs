@@ -44,7 +44,7 @@ public static class ZNodeHosting
         services.AddSingleton<TreeFeed>();
         services.AddSingleton<TreeHistory>();
         services.AddSingleton<ZNodeGrains>();
-        services.AddSingleton<ColdReads>();
+        services.AddSingleton<ColdReads>().AddSingleton<ClientReads>();
         services.AddSingleton<WriteBatcher>();
         services.AddTransient<SequencerHost>();
         services.AddSingleton<CopyCalls>();

@@ -17,7 +17,7 @@ internal sealed class TierRewriter(PartitionLog log, ManifestWriter writer)
     private Tier Tier => writer.Tier;
 
     public async Task<bool> IsDueAsync() =>
-        !log.Context.Pause.IsOn && (writer.Current.Entries.Any(IsForeign) || (await PlanAsync()).Count > 0);
+        log.BackupNeedsFrom is null && (writer.Current.Entries.Any(IsForeign) || (await PlanAsync()).Count > 0);
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -73,7 +73,7 @@ internal sealed class TierRewriter(PartitionLog log, ManifestWriter writer)
     private async Task CompactAsync(List<TierEntry> dirty, CancellationToken stop)
     {
         // The disks are not compacted, so they serve a deleted value until it leaves them. Its tombstone's time starts only then.
-        var cleaner = new BatchCleaner(WithTimeForFollowers(log.Config), log.Context.Options.CompactionKeysMax, log.Context.Now)
+        var cleaner = new BatchCleaner(WithTimeForFollowers(log.Config), log.Context.Options.EffectiveCompactionKeysMax, log.Context.Now)
         {
             TombstonesStayFrom = log.LocalStartOffset,
         };

@@ -124,7 +124,7 @@ public sealed class TierWriter
     {
         TierManifest manifest = Manifest;
         long pendingBytes = await _uploader.MeasureAsync();
-        await (_log.Context.Pause.IsOn ? Task.CompletedTask : _retention.ApplyAsync(manifest, pendingBytes, stop));
+        await (_log.BackupNeedsFrom is not null ? Task.CompletedTask : _retention.ApplyAsync(manifest, pendingBytes, stop));
     }
 
     /// <summary>Uploads one object if that is due. Returns its size, or 0.</summary>

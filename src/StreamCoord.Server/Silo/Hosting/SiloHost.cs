@@ -2,6 +2,7 @@ using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Silo.Options;
 using StreamCoord.Silo.Securing;
@@ -127,6 +128,7 @@ internal sealed class SiloHost : IAsyncDisposable
             }
             await Services.RegisterBrokerAsync(broker).WaitAsync(stopping);
             await Services.PublishZooKeeperAsync().WaitAsync(stopping);
+            await Services.GetRequiredService<StartupRecovery>().Done.WaitAsync(stopping);
             return true;
         }
         catch (Exception failure) when (stopping.IsCancellationRequested && failure is not StartRefusedException)

@@ -45,7 +45,8 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
         {
             throw new CoordinationUnavailableException(armed.Message ?? armed.Error.ToString());
         }
-        Zxid written = position is { } known && await TryCatchUpAsync(known, armed.Zxid, stop) ? armed.Zxid : await WriteFoundAsync();
+        Zxid written =
+            position is { } known && await TryCatchUpAsync(known, armed.Zxid, stop) ? armed.Zxid : await WriteFoundAsync(position?.After);
         List<WatchEvent> changes = [];
         while (await channel.Changes.WaitToReadAsync(stop))
         {
@@ -141,7 +142,7 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
     }
 
     // Writes a snapshot and returns its zxid. The feed continues with later changes.
-    private async Task<Zxid> WriteFoundAsync()
+    private async Task<Zxid> WriteFoundAsync(Zxid? missedAfter)
     {
         HashSet<string> gone = await ReadKeysAsync();
         Zxid asOf = await tree.SyncAsync();
@@ -157,14 +158,14 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
                 await AddAsync(
                     znode,
                     found.GetValueOrDefault(znode),
-                    ChangeRecord.HeadersOfFound(asOf, left, found.GetValueOrDefault(znode)?.Stat?.Version)
+                    ChangeRecord.HeadersOfFound(asOf, left, found.GetValueOrDefault(znode)?.Stat?.Version, missedAfter)
                 );
             }
         }
         foreach (string znode in gone)
         {
             left--;
-            await AddAsync(znode, null, ChangeRecord.HeadersOfFound(asOf, left, null));
+            await AddAsync(znode, null, ChangeRecord.HeadersOfFound(asOf, left, null, missedAfter));
         }
         await FlushAsync();
         return asOf;

@@ -25,6 +25,9 @@ internal static class ChangeRecord
     /// <summary>The zero-based index of the change in its transaction; for <c>Found</c>, the number of records that follow.</summary>
     public const string NumberHeader = "number";
 
+    /// <summary>On a snapshot that stands in for changes which the tree's history no longer has: the zxid after which they began.</summary>
+    public const string GapHeader = "missed_after";
+
     private const string Found = "Found";
 
     /// <summary>The headers of a change.</summary>
@@ -32,7 +35,8 @@ internal static class ChangeRecord
         Headers(change.Zxid, change.Type.ToString(), number, version);
 
     /// <summary>The headers of a snapshot record.</summary>
-    public static RecordHeader[] HeadersOfFound(Zxid asOf, int left, int? version) => Headers(asOf, Found, left, version);
+    public static RecordHeader[] HeadersOfFound(Zxid asOf, int left, int? version, Zxid? missedAfter) =>
+        [.. Headers(asOf, Found, left, version), .. missedAfter is { } after ? [Header(GapHeader, after.ToString())] : (RecordHeader[])[]];
 
     /// <summary>Returns the position after a record, or null if it is unknown because the snapshot is incomplete.</summary>
     public static ChangePosition? PositionBehind(in RecordView last)

@@ -1,0 +1,124 @@
+using System.Net.Http.Json;
+using System.Text.Json;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Processes;
+
+namespace StreamCoord.Silo.Tests;
+
+/// <summary>Tests that recovery, retention and compaction do not depend on what else a silo stores.</summary>
+public sealed class LargeSiloTests : IDisposable
+{
+    private readonly TemporaryDirectory _directory = new();
+
+    private static CancellationToken Cancelled => TestContext.Current.CancellationToken;
+
+    public void Dispose() => _directory.Dispose();
+
+    [Fact]
+    public async Task ASilo_IsReadyOnlyAfterItsLongRecoveries_AndKeepsFromRetentionOnlyWhatASlowBackupNeeds()
+    {
+        string[] options = ["--StreamCoord:Log:MaintenanceIntervalMs=100"];
+        await using (SiloProcess first = await SiloProcess.StartAsync(_directory.Path, options))
+        {
+            // More than the buffers of a download hold.
+            await ImportAsync(first, "large", kilobytes: 64_000);
+            await ImportAsync(first, "small", kilobytes: 1);
+            await first.KillAsync();
+        }
+        await using SiloProcess silo = await SiloProcess.StartAsync(_directory.Path, options);
+        await Poll.UntilAsync(() => silo.Output.Contains(" serves ", StringComparison.Ordinal));
+        Assert.Matches("(?s)Recovered 1 logs from a crash.* serves ", silo.Output);
+
+        using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/backups");
+        using HttpResponseMessage backup = await silo.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, Cancelled);
+        await using Stream archive = await backup.Content.ReadAsStreamAsync(Cancelled);
+        await archive.ReadExactlyAsync(new byte[1_000_000], Cancelled);
+        await ConfigureAsync(silo, "large", "retention.ms", "1");
+        await ConfigureAsync(silo, "small", "retention.ms", "1");
+
+        await Poll.UntilAsync(async () => !await HasFirstRecordAsync(silo, "small"));
+        Assert.True(await HasFirstRecordAsync(silo, "large"));
+        using var rest = new MemoryStream();
+        await archive.CopyToAsync(rest, Cancelled);
+        Assert.InRange(rest.Length, 63_000_000, long.MaxValue);
+        await Poll.UntilAsync(async () => !await HasFirstRecordAsync(silo, "large"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task TheHistoryOfZNodes_StaysWithinItsBytes_AndSaysSo()
+    {
+        await using SiloProcess silo = await SiloProcess.StartAsync(
+            _directory.Path,
+            "--StreamCoord:ZNodes:HistoryBytes=1000000",
+            "--StreamCoord:ZNodes:CheckpointBytes=200000",
+            "--StreamCoord:Log:CompactionIntervalMs=100"
+        );
+        for (int i = 0; i < 300; i++)
+        {
+            await SendAsync(silo, i == 0 ? HttpMethod.Post : HttpMethod.Put, "/v1/znodes/busy", new ByteArrayContent(new byte[100_000]));
+        }
+
+        await Poll.UntilAsync(() => MeasureSegments() < 3_000_000);
+        await Poll.UntilAsync(async () => (await ReadProblemsAsync(silo)).Contains("ZNodes:HistoryBytes", StringComparison.Ordinal));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ACompactionThatFallsBehind_IsAProblem_AndDelaysNeitherRetentionNorASmallTopic()
+    {
+        await using SiloProcess silo = await SiloProcess.StartAsync(
+            _directory.Path,
+            "--StreamCoord:Log:MaintenanceIntervalMs=100",
+            "--StreamCoord:Log:CompactionIntervalMs=100",
+            "--StreamCoord:Log:MaintenanceBytesPerSecond=65536"
+        );
+        // Records without a key are compacted away.
+        foreach ((string topic, int kilobytes) in ((string, int)[])[("large", 30_000), ("small", 20), ("expiring", 1)])
+        {
+            await ImportAsync(silo, topic, kilobytes);
+            await ConfigureAsync(silo, topic, topic == "expiring" ? "retention.ms" : "max.compaction.lag.ms", "1");
+            await (topic == "expiring" ? Task.CompletedTask : ConfigureAsync(silo, topic, "cleanup.policy", "compact"));
+        }
+
+        await Poll.UntilAsync(async () => !await HasFirstRecordAsync(silo, "expiring") && !await HasFirstRecordAsync(silo, "small"));
+        await Poll.UntilAsync(async () => (await ReadProblemsAsync(silo)).Contains("of topic 'large'", StringComparison.Ordinal));
+        Assert.True(await HasFirstRecordAsync(silo, "large"));
+    }
+
+    private static async Task<string> ReadProblemsAsync(SiloProcess silo)
+    {
+        using HttpResponseMessage response = await silo.Http.GetAsync("/health/problems", Cancelled);
+        return await response.Content.ReadAsStringAsync(Cancelled);
+    }
+
+    private static Task ImportAsync(SiloProcess silo, string topic, int kilobytes) =>
+        SendAsync(
+            silo,
+            HttpMethod.Put,
+            $"/v1/topics/{topic}/records:import",
+            new StringContent(string.Join('\n', Enumerable.Repeat(new string('v', 1_000), kilobytes)))
+        );
+
+    private static async Task ConfigureAsync(SiloProcess silo, string topic, string name, string value)
+    {
+        JsonElement clusters = await silo.Http.GetFromJsonAsync<JsonElement>("/v3/clusters", Cancelled);
+        string path = $"/v3/clusters/{clusters.GetProperty("data")[0].GetProperty("cluster_id")}/topics/{topic}/configs/{name}";
+        await SendAsync(silo, HttpMethod.Put, path, JsonContent.Create(new { value }));
+    }
+
+    private static async Task SendAsync(SiloProcess silo, HttpMethod method, string path, HttpContent content)
+    {
+        using var request = new HttpRequestMessage(method, path) { Content = content };
+        using HttpResponseMessage response = await silo.Http.SendAsync(request, Cancelled);
+        Assert.True(response.IsSuccessStatusCode, await response.Content.ReadAsStringAsync(Cancelled));
+    }
+
+    private static async Task<bool> HasFirstRecordAsync(SiloProcess silo, string topic) =>
+        (await silo.Http.GetStringAsync($"/v1/topics/{topic}/partitions/0/records?offset=earliest&max_bytes=1", Cancelled)).Contains(
+            "\"offset\":0,",
+            StringComparison.Ordinal
+        );
+
+    // A file may be deleted during the listing.
+    private long MeasureSegments() =>
+        new DirectoryInfo(_directory.Path).EnumerateFiles("*.log", SearchOption.AllDirectories).Sum(file => file.Exists ? file.Length : 0);
+}
