@@ -223,6 +223,38 @@ public sealed class BackupRunTests : IDisposable
         Assert.Equal(mebibytes << 20, BucketStore.ChoosePartBytes(expectedBytes));
 
     [Fact]
+    public async Task ABucketThatRefusesDeletions_StillGetsEachBackup_AndLosesTheOldOnesWhenItAllowsThat()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        await using S3Server s3 = await S3Server.StartAsync();
+        bool isImmutable = true;
+        await using var link = new FaultyLink(s3.Settings["Backup:S3:Endpoint"])
+        {
+            // An upload can still be aborted.
+            Refusal = request =>
+                isImmutable && request.StartsWith("DELETE", StringComparison.Ordinal) && !request.Contains("uploadId=")
+                    ? (403, "AccessDenied")
+                    : null,
+        };
+        _settings = Read("s3://backups", new(s3.Settings) { ["Backup:S3:Endpoint"] = link.Url });
+        await RunAsync();
+        _clock.Set(Year);
+        await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync(fails: true));
+
+        for (int i = 0; i < 3; i++)
+        {
+            Assert.NotNull(await RunAsync());
+            _clock.Set(Year);
+        }
+
+        Assert.Equal((4, null), ((await _settings.Target.ListAsync(Cancelled)).Count, _progress.Error));
+        Assert.StartsWith("streamcoord-ours-000001-", _progress.Undeleted, StringComparison.Ordinal);
+        isImmutable = false;
+        await RunAsync();
+        Assert.Equal((2, null), ((await _settings.Target.ListAsync(Cancelled)).Count, _progress.Undeleted));
+    }
+
+    [Fact]
     public async Task ABucket_GetsEqualParts_AndMayAnswer404ToADeletion()
     {
         Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);

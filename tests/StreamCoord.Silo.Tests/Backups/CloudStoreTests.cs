@@ -51,6 +51,24 @@ public sealed class CloudStoreTests(TestStores stores) : IClassFixture<TestStore
     }
 
     [Fact]
+    public async Task AnImmutableContainer_StillAbortsAnUpload()
+    {
+        AzureServer azure = await stores.AzureAsync();
+        await using var link = new FaultyLink(azure.Url)
+        {
+            Refusal = request => request.StartsWith("DELETE", StringComparison.Ordinal) ? (409, "BlobImmutableDueToPolicy") : null,
+        };
+        IBackupStore store = OpenAzure("backups/immutable", azure.ConnectionString.Replace(azure.Url, link.Url, StringComparison.Ordinal));
+        string name = new StoredBackup("ours", 1, DateTimeOffset.UnixEpoch).Name;
+
+        await store.AbortAsync(name, Stop);
+        await store.AbortAsync(name, Stop);
+
+        Assert.Equal(2, link.Requests.Count(request => request.StartsWith("DELETE", StringComparison.Ordinal)));
+        Assert.Empty(await store.ListAsync(Stop));
+    }
+
+    [Fact]
     public async Task AContainer_ListsNeitherDirectories_NorWhatAnInterruptedAbortLeft()
     {
         AzureServer azure = await stores.AzureAsync();

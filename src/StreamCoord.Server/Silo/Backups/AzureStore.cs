@@ -129,9 +129,17 @@ internal sealed class AzureStore(BlobContainerClient container, string prefix) :
             // It is complete, or an earlier abort was interrupted.
         }
         BlobProperties found = await blob.GetPropertiesAsync(cancellationToken: stop);
-        if (found.ContentLength == 0)
+        try
         {
-            await blob.DeleteIfExistsAsync(conditions: new() { IfMatch = found.ETag }, cancellationToken: stop);
+            await (
+                found.ContentLength == 0
+                    ? blob.DeleteIfExistsAsync(conditions: new() { IfMatch = found.ETag }, cancellationToken: stop)
+                    : Task.CompletedTask
+            );
+        }
+        catch (RequestFailedException kept) when (kept.Status is StatusCodes.Status403Forbidden or StatusCodes.Status409Conflict)
+        {
+            // The container is immutable, or the identity may not delete. The blocks are gone, and no list shows an empty blob.
         }
     }
 

@@ -23,6 +23,9 @@ internal sealed record BackupProgress(
     /// <summary>The archive whose deletion is decided, and may be unfinished.</summary>
     public string? Deleting { get; init; }
 
+    /// <summary>Why an archive that was due for deletion is still there; null if there is none.</summary>
+    public string? Undeleted { get; init; }
+
     /// <summary>What the last backup lacks, although it was stored; null if it is whole.</summary>
     public string? Gap { get; init; }
 

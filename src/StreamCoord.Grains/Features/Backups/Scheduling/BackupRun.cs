@@ -23,6 +23,9 @@ internal sealed class BackupRun(
 {
     private static readonly TimeSpan AbortLimit = TimeSpan.FromSeconds(5);
 
+    // A target that keeps archives for a time refuses all the newer ones too.
+    private const int RefusalsMax = 10;
+
     // The operator may have chosen a new target, so the report of a vanished one ends by itself.
     private static readonly TimeSpan VanishedReportTime = TimeSpan.FromDays(1);
 
@@ -39,13 +42,14 @@ internal sealed class BackupRun(
     {
         // A former controller fails here, before it can abort its successor's upload.
         await save(_progress);
+        _progress = _progress with { Undeleted = null };
         try
         {
             await ChooseSeriesAsync(stop);
             bool isTargetKnown = await ClaimAsync(stop);
             await NoteVanishedAsync(isTargetKnown, stop);
             await SettlePendingAsync(isTargetKnown, stop);
-            await (_progress.Deleting is { } decided ? DeleteAsync(decided, stop) : Task.CompletedTask);
+            await (_progress.Deleting is { } decided ? TryDeleteAsync(decided, stop) : Task.CompletedTask);
             string? name = settings.Schedule.FindOverdue(_progress.LastSuccess, time.GetUtcNow()) is null ? null : await TakeAsync(stop);
             // From now on, a data directory that does not know the new archive notices that.
             await (name is null ? Task.CompletedTask : ClaimAsync(stop));
@@ -103,7 +107,7 @@ internal sealed class BackupRun(
             StoredBackup? completed = (await ListOwnAsync(stop)).Find(backup => backup.Name == pending);
             _progress = _progress with { Pending = null, LastSuccess = completed?.TakenAt ?? _progress.LastSuccess };
             // A target without this cluster's claim may be the directory beneath a missing mount.
-            await (completed is null && isTargetKnown ? DeleteAsync(pending, stop) : Task.CompletedTask);
+            await (completed is null && isTargetKnown ? TryDeleteAsync(pending, stop) : Task.CompletedTask);
         }
     }
 
@@ -121,19 +125,34 @@ internal sealed class BackupRun(
         (string? gap, bool isLoss) = tiered is null ? (null, false) : await tiered.CheckAsync(stop);
         // An older archive may be the last copy of what the tier has lost.
         _progress = _progress with { Gap = isLoss ? $"{gap} No older backup was deleted." : gap };
-        foreach (StoredBackup backup in isLoss ? [] : old)
+        int refusals = 0;
+        foreach (StoredBackup backup in isLoss ? [] : Enumerable.Reverse(old).TakeWhile(_ => refusals < RefusalsMax))
         {
-            await DeleteAsync(backup.Name, stop);
+            refusals += await TryDeleteAsync(backup.Name, stop) ? 0 : 1;
         }
     }
 
-    // Only this releases an archive's objects. The decision is saved first, so that the next attempt can finish it.
-    private async Task DeleteAsync(string name, CancellationToken stop)
+    // Only this releases an archive's objects. The decision is saved first, so that the next attempt can finish it. Returns false if the
+    // archive is still there. That must not stop later backups, because an immutable target refuses every deletion.
+    private async Task<bool> TryDeleteAsync(string name, CancellationToken stop)
     {
         await save(_progress = _progress with { Deleting = name });
-        await _store.DeleteAsync(name, stop);
+        try
+        {
+            await _store.DeleteAsync(name, stop);
+        }
+        catch (IOException refusal)
+        {
+            if ((await ListOwnAsync(stop)).Exists(backup => backup.Name == name))
+            {
+                string reason = $"{name} could not be deleted. {refusal.Message.ReplaceLineEndings(" ")}";
+                _progress = _progress with { Deleting = null, Undeleted = _progress.Undeleted ?? reason };
+                return false;
+            }
+        }
         await (tiered?.Pins.ReleaseAsync([name]) ?? Task.CompletedTask);
         _progress = _progress with { Deleting = null };
+        return true;
     }
 
     private async Task<string> TakeAsync(CancellationToken stop)
@@ -184,8 +203,8 @@ internal sealed class BackupRun(
         if (problem is not null)
         {
             _progress = _progress with { LastSuccess = previous?.TakenAt, Pending = name };
-            await DeleteAsync(name, stop);
-            throw new BackupFailedException($"{name} was damaged when it was read back, and has been deleted. Check the target. {problem}");
+            string outcome = await TryDeleteAsync(name, stop) ? "has been deleted" : "could not be deleted";
+            throw new BackupFailedException($"{name} was damaged when it was read back, and {outcome}. Check the target. {problem}");
         }
         _progress = _progress with { Verified = name };
     }

@@ -30,6 +30,14 @@ internal sealed partial class ScheduledBackups(
     // An operator's command ends a conflict, and should not have to wait for the backoff of failures.
     private static readonly TimeSpan ConflictPause = TimeSpan.FromSeconds(5);
 
+    // A refused deletion is also repeated with each backup.
+    private static readonly TimeSpan DeletionPause = TimeSpan.FromHours(1);
+
+    private static readonly ProblemKind Kept = new("backup-not-deleted", SubjectKinds.Cluster, "Old backups fill the target.")
+    {
+        HasNames = true,
+    };
+
     private static readonly ProblemKind Failing = new("backup-failing", SubjectKinds.Cluster, "A restore may lack recent data.")
     {
         HasNames = true,
@@ -41,8 +49,17 @@ internal sealed partial class ScheduledBackups(
     private bool _hasClaimed;
     private bool _hasShared;
     private long? _conflictAt;
+    private long _ranAt;
 
-    public IEnumerable<ClusterProblem> Problems => Failing.OfEach("", [Problem], $"backups list {target.Settings.Location}");
+    public IEnumerable<ClusterProblem> Problems =>
+        Failing.OfEach("", [Problem], ListCommand).Concat(Kept.OfEach("", [Undeleted], ListCommand));
+
+    private string ListCommand => $"backups list {target.Settings.Location}";
+
+    private string? Undeleted =>
+        Progress?.Undeleted is { } reason
+            ? $"{reason} Backups continue. If the target keeps them for a time, raise Backup:Keep to cover it, or set it to 0."
+            : null;
 
     /// <summary>Describes the failure of the last attempt, the gap in its archive, or a target that was emptied; otherwise null.</summary>
     private string? Problem =>
@@ -79,7 +96,11 @@ internal sealed partial class ScheduledBackups(
     protected override async Task RunAsControllerAsync(Func<BackupProgress, Task> save, CancellationToken stopping)
     {
         BackupProgress progress = Progress ?? new BackupProgress();
-        bool isDue = !_hasClaimed || progress is not { Pending: null, Deleting: null, Error: null } || FindOverdue() is not null;
+        bool isDue =
+            !_hasClaimed
+            || progress is not { Pending: null, Deleting: null, Error: null }
+            || FindOverdue() is not null
+            || (progress.Undeleted is not null && Time.GetElapsedTime(_ranAt) >= DeletionPause);
         if (!isDue || (_conflictAt is { } at && Time.GetElapsedTime(at) < ConflictPause))
         {
             return;
@@ -94,7 +115,7 @@ internal sealed partial class ScheduledBackups(
             {
                 LogStored(logger, name);
             }
-            (_hasClaimed, _conflictAt) = (true, null);
+            (_hasClaimed, _conflictAt, _ranAt) = (true, null, Time.GetTimestamp());
         }
         catch (StoreOwnedException conflict)
         {
