@@ -1,5 +1,7 @@
+using System.Buffers.Binary;
 using System.Net.Http.Json;
 using System.Text.Json;
+using StreamCoord.Log;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
@@ -82,6 +84,46 @@ public sealed class LargeSiloTests : IDisposable
         await Poll.UntilAsync(async () => !await HasFirstRecordAsync(silo, "expiring") && !await HasFirstRecordAsync(silo, "small"));
         await Poll.UntilAsync(async () => (await ReadProblemsAsync(silo)).Contains("of topic 'large'", StringComparison.Ordinal));
         Assert.True(await HasFirstRecordAsync(silo, "large"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ThirtyThousandSegments_AreOpenedReadAndDeleted_WithFewDescriptors()
+    {
+        const int Segments = 30_000;
+        string[] options = ["--StreamCoord:Log:MaintenanceIntervalMs=1000"];
+        await using (SiloProcess first = await SiloProcess.StartAsync(_directory.Path))
+        {
+            await ImportAsync(first, "many", kilobytes: 1);
+            Assert.Equal(0, await first.StopAsync());
+        }
+        // As a restore leaves them: without indexes and snapshots.
+        string path = Directory
+            .GetFiles(_directory.Combine("logs"), "*.log", SearchOption.AllDirectories)
+            .Single(each => File.ReadAllBytes(each).AsSpan().IndexOf("vvvvvvvv"u8) >= 0);
+        byte[] batch = await File.ReadAllBytesAsync(path, Cancelled);
+        for (int offset = 1; offset < Segments; offset++)
+        {
+            BinaryPrimitives.WriteInt64BigEndian(batch, offset);
+            await File.WriteAllBytesAsync(Path.Combine(Path.GetDirectoryName(path)!, LogLayout.SegmentName(new(offset))), batch, Cancelled);
+        }
+        await using var silo = SiloProcess.Launch(new SiloPlace("127.0.0.1", ["prlimit", "--nofile=1024"]), _directory.Path, options);
+        await silo.AwaitServingAsync(_directory.Path);
+
+        for (long offset = 0; offset < Segments; )
+        {
+            JsonElement page = await silo.Http.GetFromJsonAsync<JsonElement>(
+                $"/v1/topics/many/partitions/0/records?offset={offset}",
+                Cancelled
+            );
+            Assert.Equal(offset, page.GetProperty("records")[0].GetProperty("offset").GetInt64());
+            offset = page.GetProperty("next_offset").GetInt64();
+        }
+        await ImportAsync(silo, "many", kilobytes: 1);
+        await ConfigureAsync(silo, "many", "retention.ms", "1");
+
+        await Poll.UntilAsync(() => Directory.GetFiles(Path.GetDirectoryName(path)!, "*.log").Length == 1);
+        Assert.DoesNotContain("Too many open files", silo.Output, StringComparison.Ordinal);
+        Assert.Equal(0, await silo.StopAsync());
     }
 
     private static async Task<string> ReadProblemsAsync(SiloProcess silo)
