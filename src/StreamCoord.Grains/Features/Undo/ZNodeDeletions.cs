@@ -57,19 +57,14 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
         InTurnAsync(
             async () =>
             {
-                if (run.FirstMs - _cutMs <= DeletionRuns.PauseMsMax)
-                {
-                    throw new CopyRefusedException(
-                        ZNodeError.BadArguments,
-                        $"The history of znodes was cut short, and may lack the beginning of the deletion of {run.Root}. "
-                            + "Use 'streamcoord backups restore --path'. To keep more history, raise ZNodes:HistoryBytes."
-                    );
-                }
+                RefuseIfCut(run);
                 var replay = new SubtreeReplay(run, SubtreeBytesMax);
                 for (Offset next = log.StartOffset; next <= run.Last; )
                 {
                     next = await VisitAsync(next, replay.Apply, compacted: null, stop);
                 }
+                // A pass of compaction may have overtaken the replay, and taken a znode's last version.
+                RefuseIfCut(run);
                 return replay;
             },
             stop
@@ -82,6 +77,18 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
             path = ZNodePath.ParentOf(path).ToString();
         }
         return path != "/";
+    }
+
+    private void RefuseIfCut(DeletionRun run)
+    {
+        if (run.FirstMs - _cutMs <= DeletionRuns.PauseMsMax || log.HistoryCutMs >= run.FirstMs)
+        {
+            throw new CopyRefusedException(
+                ZNodeError.BadArguments,
+                $"The history of znodes was cut short, and may lack the beginning of the deletion of {run.Root}. "
+                    + "Use 'streamcoord backups restore --path'. To keep more history, raise ZNodes:HistoryBytes."
+            );
+        }
     }
 
     private async Task<T> InTurnAsync<T>(Func<Task<T>> scan, CancellationToken stop)

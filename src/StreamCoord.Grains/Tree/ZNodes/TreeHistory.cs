@@ -48,15 +48,16 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
         await feed.Loaded;
         Offset end = feed.Tree.NextOffset;
         (Offset found, bool isKept) = await SearchAsync(new Zxid(Math.Max(0, zxid.Value - 1)), end);
-        return isKept || (found < end && await ZxidAtAsync(found) == zxid)
-            ? found
+        // The transaction may be the first that is whole, with a gap before it.
+        return found < end && await FirstAtAsync(found) is var (header, first) && first == zxid ? Offset.Max(found, header.BaseOffset)
+            : isKept ? found
             : throw new HistoryGoneException(
                 $"The changes from {zxid} are no longer retained. Read the current state and subscribe from the latest change."
             );
     }
 
     /// <summary>Reads the events of the next applied transactions from an offset. Returns the offset to continue from.</summary>
-    /// <exception cref="HistoryGoneException">One of them publishes an import that is no longer in the log.</exception>
+    /// <exception cref="HistoryGoneException">They were compacted, or publish an import that is no longer in the log.</exception>
     public Task<Offset> ReadNextAsync(Offset from, List<WatchEvent> events) => CollectAsync(from, feed.Tree.NextOffset, AllChanges, events);
 
     private async Task<Offset> CollectAsync(Offset from, Offset end, HistoryFilter filter, List<WatchEvent> events)
@@ -65,7 +66,7 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
         Offset next;
         using (RecordData data = await log.ReadAsync(from, ReadBytesMax))
         {
-            next = Collect(data.Bytes.Span, end, filter, logged);
+            next = Collect(data.Bytes.Span, from, end, filter, logged);
         }
         (string? Import, string[] Paths) read = (null, []);
         foreach ((WatchEvent change, string? import, Offset offset) in logged)
@@ -113,8 +114,7 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
         while (low < high)
         {
             var middle = new Offset(low.Value + ((high.Value - low.Value) / 2));
-            using RecordData data = await log.ReadAsync(middle, 1);
-            (BatchHeader header, Zxid? zxid) = First(data.Bytes.Span);
+            (BatchHeader header, Zxid? zxid) = await FirstAtAsync(middle);
             if (zxid is { } found && found > after)
             {
                 high = header.BaseOffset < middle ? header.BaseOffset : middle;
@@ -133,10 +133,10 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
     private static bool WasGivenUp(Zxid zxid, Zxid previous, Zxid next) =>
         UncleanEpochs.IsBetween(previous.Epoch, next.Epoch) && zxid > previous && zxid.Value < next.Value - 1;
 
-    private async Task<Zxid?> ZxidAtAsync(Offset offset)
+    private async Task<(BatchHeader Header, Zxid? Zxid)> FirstAtAsync(Offset offset)
     {
         using RecordData data = await log.ReadAsync(offset, 1);
-        return First(data.Bytes.Span).Zxid;
+        return First(data.Bytes.Span);
     }
 
     private static (BatchHeader Header, Zxid? Zxid) First(ReadOnlySpan<byte> bytes)
@@ -148,12 +148,19 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
         return (header, records.MoveNext(out RecordView record) ? TreeRecords.ZxidOf(record.Key.Span, record.Value.Span) : null);
     }
 
-    private static Offset Collect(ReadOnlySpan<byte> bytes, Offset end, HistoryFilter filter, List<Logged> events)
+    private static Offset Collect(ReadOnlySpan<byte> bytes, Offset from, Offset end, HistoryFilter filter, List<Logged> events)
     {
         var batches = new BatchSequence(bytes);
-        Offset next = end;
-        while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch) && header.BaseOffset < end)
+        Offset? next = null;
+        while (batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch) && (next ?? from) < end)
         {
+            // Compaction can overtake a reader after its search.
+            if (header.BaseOffset > (next ?? from) || (header.RecordCount <= header.LastOffsetDelta && First(batch).Zxid is null))
+            {
+                throw new HistoryGoneException(
+                    "The reader fell so far behind that the next changes are no longer retained. Read the znodes and set a new watch."
+                );
+            }
             next = header.NextOffset;
             Zxid zxid = Zxid.Zero;
             using var records = new RecordReader(batch);
@@ -180,7 +187,7 @@ internal sealed class TreeHistory(TreeFeed feed, TreeLog log)
                 }
             }
         }
-        return next;
+        return next ?? end;
     }
 
     private bool MaySee(ZNodeCaller caller, WatchEvent watchEvent)
