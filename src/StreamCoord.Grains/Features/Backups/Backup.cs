@@ -74,6 +74,7 @@ internal sealed partial class Backup(
         var files = new BackupFiles(archive, manifest.TakenAt);
         using var segment = new MemoryStream();
         BackupManifest written = manifest;
+        PartitionCut? missed = null;
         foreach ((int index, PartitionCut cut) in _cuts.Index())
         {
             _progress = new(index, Offset.Zero);
@@ -86,12 +87,8 @@ internal sealed partial class Backup(
                 Advanced = next => _progress = new(index, next),
             };
             await copy.RunAsync(cancellationToken);
-            if (copy.HasMissedRecords && pauses.MayHaveLapsed)
-            {
-                throw new BackupFailedException(
-                    $"Records of {cut.Partition} were deleted while a silo could not be reached. Take the backup again."
-                );
-            }
+            missed ??= copy.HasMissedRecords ? cut : null;
+            FailIfLapsed(missed);
             // A partition is read by its name, which may have belonged to another topic meanwhile.
             bool hasKeptName =
                 rows.FindNamed(cut.TopicId, cut.Partition) is not null && rows.Bindings.FindLastChange(cut.TopicId) == renamed;
@@ -106,8 +103,20 @@ internal sealed partial class Backup(
         {
             throw failure;
         }
+        FailIfLapsed(missed);
         await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
         LogWritten(logger, manifest.BackupId, files.WrittenBytes);
+    }
+
+    // Within a pause, only a user's deletion takes records away, and the backup goes on without them.
+    private void FailIfLapsed(PartitionCut? missed)
+    {
+        if (missed is not null && pauses.MayHaveLapsed)
+        {
+            throw new BackupFailedException(
+                $"Records of {missed.Partition} were deleted while a silo could not be reached. Take the backup again."
+            );
+        }
     }
 
     private async Task KeepMaintenanceAwayAsync()

@@ -9,18 +9,23 @@ internal sealed partial class BackupPauses(
     IReadOnlyList<NodeId> silos,
     IGrainFactory grains,
     Func<IEnumerable<NodeId>> listUpgraded,
+    long begunAt,
+    TimeProvider time,
     ILogger logger
 )
 {
+    // The timestamp from which the silos' pauses count. Updated atomically.
+    private long _extendedAt = begunAt;
     private volatile bool _mayHaveLapsed;
 
-    /// <summary>True if a silo could not be reached at some time. Its retention may then have deleted records of the backup.</summary>
+    /// <summary>True if a silo was not reached in time at some point. Its retention may then have deleted records of the backup.</summary>
     public bool MayHaveLapsed => _mayHaveLapsed;
 
     /// <summary>Extends the pauses. Returns a silo that has ended its pause because its disk is full, or null.</summary>
     public async Task<NodeId?> ExtendAsync(BackupNeeds needs)
     {
         (HashSet<NodeId> upgraded, NodeId? full) = ([.. listUpgraded()], null);
+        long sentAt = time.GetTimestamp();
         await NotifyAsync(async node =>
         {
             if (!upgraded.Contains(node))
@@ -32,6 +37,11 @@ internal sealed partial class BackupPauses(
                 full = node;
             }
         });
+        // A silo revives an expired pause without a word.
+        if (time.GetElapsedTime(Interlocked.Exchange(ref _extendedAt, sentAt)) >= BackupNodeGrain.PauseMax)
+        {
+            _mayHaveLapsed = true;
+        }
         return full;
     }
 

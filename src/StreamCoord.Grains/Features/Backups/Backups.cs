@@ -101,6 +101,8 @@ internal sealed partial class Backups(
                     [.. alive.Select(replica => replica.Node)],
                     grains,
                     () => nodes.WithGrain(manifests, BackupNeedsGrain.TypeName),
+                    started,
+                    time,
                     logger
                 ),
                 BackupManifest.Of(id, identity.ClusterId, zxid.Value, takenAt, noted.All) with
