@@ -56,14 +56,16 @@ internal sealed partial class RecoveryPoint(PartitionLog owner)
                 return isSaved;
             });
         }
-        catch (IOException failure)
-        {
-            LogFailed(_context.Logger, owner.Label, failure.Message);
-            return false;
-        }
         catch (ObjectDisposedException)
         {
             // The log was removed.
+            return false;
+        }
+#pragma warning disable CA1031 // It must not end the saves of the other logs.
+        catch (Exception failure)
+#pragma warning restore CA1031
+        {
+            LogFailed(_context.Logger, owner.Label, failure.Message);
             return false;
         }
     }

@@ -22,7 +22,6 @@ public static class BrokerHosting
     public static ISiloBuilder AddBrokers(this ISiloBuilder silo)
     {
         silo.Services.AddParticipant<Metadata>();
-        silo.Services.AddReportingParticipant<CompactionRounds>();
         silo.Services.AddReportingParticipant<Partitions.StartupRecovery>();
         silo.Services.AddParticipant<ScrubRounds>();
         silo.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ScrubRounds>());

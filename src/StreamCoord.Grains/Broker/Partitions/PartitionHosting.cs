@@ -68,6 +68,7 @@ public static class PartitionHosting
         services.AddSingleton<ILocalFollowers>(provider => provider.GetRequiredService<LocalFollowers>());
         services.AddSingleton<IPartitionSignals, PartitionSignals>();
         services.AddParticipant<PartitionMaintenance>();
+        services.AddReportingParticipant<CompactionRounds>();
         return services;
     }
 
