@@ -38,6 +38,35 @@ public sealed class CloudStoreTests(TestStores stores) : IClassFixture<TestStore
     }
 
     [Fact]
+    public async Task ABucket_ThatIgnoresTheEncryptionHeader_GetsNoData()
+    {
+        S3Server s3 = await stores.S3Async();
+        await using var link = new FaultyLink(s3.Settings["Backup:S3:Endpoint"]!) { Refusal = _ => (200, "") };
+        IBackupStore store = StoreLocation.Open(
+            "s3://backups/plain",
+            Read(new(s3.Settings) { ["Backup:S3:Endpoint"] = link.Url, ["Backup:S3:ServerSideEncryption"] = "AES256" })
+        );
+
+        IOException refusal = await Assert.ThrowsAsync<IOException>(() => store.PutAsync("object", Bytes(1_000), Stop));
+        await Assert.ThrowsAsync<IOException>(() => store.WriteAsync("archive", new MemoryStream(Bytes(1_000)), 0, Stop));
+
+        Assert.Contains("did not confirm the encryption", refusal.Message, StringComparison.Ordinal);
+        Assert.All(link.Requests, request => Assert.StartsWith("PUT /backups/plain/encryption-check ", request, StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task AStalledDownloadFromAContainer_Resumes()
+    {
+        (AzureServer azure, byte[] content) = (await stores.AzureAsync(), Bytes(1 << 20));
+        await OpenAzure("backups", azure.ConnectionString).PutAsync("stalled", content, Stop);
+        await using var link = new FaultyLink(azure.Url);
+        link.Faults.Enqueue((300_000, Stalls: true));
+        IBackupStore store = OpenAzure("backups", azure.ConnectionString.Replace(azure.Url, link.Url, StringComparison.Ordinal));
+
+        Assert.Equal(content, await GetAsync(store, "stalled", 0, content.Length));
+    }
+
+    [Fact]
     public async Task AWrongContainerOrAccountKey_IsNotAMissingObject()
     {
         AzureServer azure = await stores.AzureAsync();

@@ -26,6 +26,11 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
     /// <summary>How many requests in a row may bring no data before a download fails.</summary>
     private const int ResumesMax = 5;
 
+    private const string EncryptionCheckKey = "encryption-check";
+
+    // Several uploads may check at once, which is harmless.
+    private volatile bool _isEncryptionConfirmed;
+
     [GeneratedRegex("^[sS]3://(?<bucket>[a-z0-9][a-z0-9.-]{1,61}[a-z0-9])(/(?<prefix>.*))?$")]
     private static partial Regex Location { get; }
 
@@ -71,6 +76,7 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
     /// <inheritdoc/>
     public async Task WriteAsync(string name, Stream content, long expectedBytes, CancellationToken stop)
     {
+        await ConfirmEncryptionAsync(stop);
         string key = prefix + name;
         var initiation = new InitiateMultipartUploadRequest
         {
@@ -169,34 +175,10 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
         IgnoreMissingAsync(CallAsync(AwaitProgressAsync(token => client.DeleteObjectAsync(bucket, prefix + key, token), stop), stop));
 
     /// <inheritdoc/>
-    public Task PutAsync(string key, ArraySegment<byte> content, CancellationToken stop)
+    public async Task PutAsync(string key, ArraySegment<byte> content, CancellationToken stop)
     {
-        // The digest and the signature each hash the whole object, which is too long for a pool thread.
-        return Task
-            .Factory.StartNew(
-                () => CallAsync(AwaitProgressAsync(SendAsync, stop), stop),
-                stop,
-                TaskCreationOptions.LongRunning,
-                TaskScheduler.Default
-            )
-            .Unwrap();
-
-        Task<PutObjectResponse> SendAsync(Action progressed, CancellationToken token)
-        {
-            var request = new PutObjectRequest
-            {
-                BucketName = bucket,
-                Key = prefix + key,
-                InputStream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false),
-                MD5Digest = DigestOf(content),
-                ServerSideEncryptionMethod = Encryption,
-                ServerSideEncryptionKeyManagementServiceKeyId = KmsKeyId,
-                UseChunkEncoding = false,
-            };
-            request.StreamTransferProgress += (_, _) => progressed();
-            progressed();
-            return client.PutObjectAsync(request, token);
-        }
+        await ConfirmEncryptionAsync(stop);
+        await PutObjectAsync(key, content, stop);
     }
 
     /// <inheritdoc/>
@@ -250,6 +232,55 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
             when (failure.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotFound, ErrorCode: not "NoSuchBucket" })
         {
             // It is gone.
+        }
+    }
+
+    // A server that does not know the header stores plain text, and reports success. So the check must not use the cluster's data.
+    private async Task ConfirmEncryptionAsync(CancellationToken stop)
+    {
+        if (Encryption is null || _isEncryptionConfirmed)
+        {
+            return;
+        }
+        PutObjectResponse stored = await PutObjectAsync(EncryptionCheckKey, "StreamCoord"u8.ToArray(), stop);
+        if (stored.ServerSideEncryptionMethod?.Value != Encryption.Value)
+        {
+            throw new IOException(
+                $"The bucket '{bucket}' did not confirm the encryption with {Encryption.Value}, so nothing is uploaded. "
+                    + "If its server cannot encrypt on request, remove Backup:S3:ServerSideEncryption and Backup:S3:KmsKeyId, "
+                    + "and encrypt with Backup:KeyFile."
+            );
+        }
+        _isEncryptionConfirmed = true;
+    }
+
+    private Task<PutObjectResponse> PutObjectAsync(string key, ArraySegment<byte> content, CancellationToken stop)
+    {
+        // The digest and the signature each hash the whole object, which is too long for a pool thread.
+        return Task
+            .Factory.StartNew(
+                () => CallAsync(AwaitProgressAsync(SendAsync, stop), stop),
+                stop,
+                TaskCreationOptions.LongRunning,
+                TaskScheduler.Default
+            )
+            .Unwrap();
+
+        Task<PutObjectResponse> SendAsync(Action progressed, CancellationToken token)
+        {
+            var request = new PutObjectRequest
+            {
+                BucketName = bucket,
+                Key = prefix + key,
+                InputStream = new MemoryStream(content.Array!, content.Offset, content.Count, writable: false),
+                MD5Digest = DigestOf(content),
+                ServerSideEncryptionMethod = Encryption,
+                ServerSideEncryptionKeyManagementServiceKeyId = KmsKeyId,
+                UseChunkEncoding = false,
+            };
+            request.StreamTransferProgress += (_, _) => progressed();
+            progressed();
+            return client.PutObjectAsync(request, token);
         }
     }
 
