@@ -31,6 +31,10 @@ internal static class RestoreCommands
     {
         Description = "The new name of the topic, or the new path. It must not exist. Default: the original.",
     };
+    private static readonly Option<string?> At = new("--at")
+    {
+        Description = "Select the newest backup that had begun by this time, such as 2026-01-31T12:00:00Z, or 2h for two hours ago.",
+    };
     private static readonly Option<bool> Every = new("--all") { Description = "Verify every backup in the directory or prefix." };
     private static readonly Option<bool> AcceptDamage = new("--accept-damage")
     {
@@ -59,6 +63,7 @@ internal static class RestoreCommands
                     new Command("verify", "Read a backup and check that it is complete and intact, with its records in the tier.")
                     {
                         Source,
+                        At,
                         Every,
                         Tier,
                         Quick,
@@ -70,6 +75,7 @@ internal static class RestoreCommands
                     new Command("restore", "Restore a backup into an empty data directory, or a topic or znodes into a cluster.")
                     {
                         Source,
+                        At,
                         Data,
                         Topic,
                         Subtree,
@@ -203,10 +209,13 @@ internal static class RestoreCommands
         if (File.Exists(source) || (source.EndsWith(".tar", StringComparison.Ordinal) && !Directory.Exists(source)))
         {
             string name = Path.GetFileName(source);
-            return (OpenStore(call, name == source ? "." : source[..^name.Length]), [name]);
+            return call.Value(At) is null
+                ? (OpenStore(call, name == source ? "." : source[..^name.Length]), [name])
+                : throw CliException.Usage("--at selects a backup in a directory or prefix. Name that instead of an archive.");
         }
         IBackupStore store = OpenStore(call, source);
         StoredBackup[] stored = await ListInOrderAsync(call, store);
+        stored = stored is not [] && call.Value(At) is { } at ? TakenBy(stored, call.TimeOf(at), source) : stored;
         string[] newest = [.. stored.GroupBy(backup => backup.ClusterId).Select(cluster => cluster.Last().Name)];
         return newest switch
         {
@@ -220,6 +229,23 @@ internal static class RestoreCommands
                 $"'{source}' has backups of several clusters. Name an archive; the newest are {string.Join(", ", newest)}."
             ),
         };
+    }
+
+    private static StoredBackup[] TakenBy(StoredBackup[] stored, string time, string source)
+    {
+        DateTimeOffset oldest = stored.Min(backup => backup.TakenAt);
+        long lastMs = time switch
+        {
+            "earliest" => oldest.ToUnixTimeMilliseconds(),
+            _ => long.TryParse(time, CultureInfo.InvariantCulture, out long ms) ? ms : long.MaxValue,
+        };
+        return lastMs >= oldest.ToUnixTimeMilliseconds()
+            ? [.. stored.Where(backup => backup.TakenAt.ToUnixTimeMilliseconds() <= lastMs)]
+            : throw new CliException(
+                ExitCodes.Refused,
+                $"'{source}' has no backup that old. Its oldest is from {oldest.ToString("u", CultureInfo.InvariantCulture)}. "
+                    + "Choose a later time."
+            );
     }
 
     private static async Task<StoredBackup[]> ListInOrderAsync(Invocation call, IBackupStore store) =>

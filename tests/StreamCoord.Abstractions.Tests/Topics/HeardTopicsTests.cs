@@ -55,6 +55,13 @@ public sealed class HeardTopicsTests
     }
 
     [Fact]
+    public async Task AList_AsksOnlyTheGrainsOfUnknownTopics()
+    {
+        Assert.Same(Heard, (await _topics.FindListedAsync("t", () => throw new InvalidOperationException("The grain was asked."))).Topic);
+        Assert.Same(Told, (await _topics.FindListedAsync("new", () => Task.FromResult(TopicReply.Done(Told)))).Topic);
+    }
+
+    [Fact]
     public async Task AWrite_WaitsOnlyBriefly_OnceTheConfigsAreKnown()
     {
         TopicDescription configured = Heard with { Configs = new Dictionary<string, string> { ["cleanup.policy"] = "compact" } };

@@ -127,6 +127,23 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
     }
 
     [Fact]
+    public async Task ATime_SelectsTheNewestBackupBeforeIt()
+    {
+        await CreateAsync("a");
+        await BackUpAsync();
+        await Site.WriteAsync(Name, "b");
+        await Site.RunAsync($"cluster backup {Files.Combine("streamcoord-ours-000002-20200102T000000Z.tar")}");
+
+        Assert.Contains("oldest is from 2020-01-01", await Site.RefusalOfAsync($"{Restore} --at 2019-12-31T23:59:59Z"));
+        Assert.Contains("instead of an archive", (await Site.TryAsync($"backups verify {Archive} --at 1h")).Error);
+        Assert.Contains("-000001-", await Site.RunAsync($"backups verify {Files.Path} --at earliest"));
+        await Site.RunAsync($"{Restore} --at 2020-01-02T00:59:59+01:00");
+        await Site.RunAsync($"{Restore}-2 --at 2020-01-02T00:00:00Z");
+
+        Assert.Equal(("0:a", "0:a 1:b"), (await Site.ReadAsync(Copy), await Site.ReadAsync($"{Copy}-2")));
+    }
+
+    [Fact]
     public async Task AnInterruptedRestore_IsReadOnly_AndResumesFromItsOwnArchive()
     {
         await CreateAsync($"a{Large} b{Large} c{Large}");
