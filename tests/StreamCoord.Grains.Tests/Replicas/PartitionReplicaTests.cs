@@ -225,6 +225,31 @@ public sealed class PartitionReplicaTests
         }
     }
 
+    [Theory]
+    [InlineData(true, true, false)]
+    [InlineData(true, false, true)]
+    [InlineData(false, true, true)]
+    public async Task TheDefaultThrottle_SparesOnlyTheMoveOfALostReplica(bool isDefault, bool isLost, bool waits)
+    {
+        await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
+        (TrioNode leader, TrioNode old, var added) = (trio.Nodes[0], trio.Nodes[2], new NodeId(9));
+        if (isLost)
+        {
+            trio.Cut(leader, old);
+            leader.Membership.Set([leader.Id, trio.Nodes[1].Id]);
+            await trio.UntilAsync(() => leader.Replica.Row.InSync.Members.Count == 2, tick: true);
+        }
+        LeadershipRow row = leader.Replica.Row;
+        Assignment move = row.Assignment.MoveTo([leader.Id.Node, trio.Nodes[1].Id.Node, added]);
+        leader.Replica.See((await trio.Table.AssignAsync(row.TopicId, 0, row.InSync.Version, move))!);
+        var limit = new CatchUpLimit(trio.Time, leader.Id.Node, leader.Rows, 0) { MoveBytesPerSecond = 1_000, SparesHealing = isDefault };
+
+        Task paid = limit.PayAsync(leader.Replica, added, 1_000, isBacklog: true, isOwed: () => true);
+
+        Assert.Equal(waits, !paid.IsCompleted);
+        await trio.UntilAsync(() => paid.IsCompleted, tick: true);
+    }
+
     [Fact]
     public async Task Leader_ThatTheTableHasDeposed_RefusesWaitingCallers()
     {
