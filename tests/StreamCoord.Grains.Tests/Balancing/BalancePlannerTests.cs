@@ -119,6 +119,27 @@ public sealed class BalancePlannerTests
         Assert.Equal(replicas, plan.Moves.Count(move => move.Target.Contains(new NodeId(3))));
     }
 
+    [Theory]
+    [InlineData(2)]
+    [InlineData(4)]
+    public void TheLeadersOfEachTopic_Spread_IfOneNodeHasAll(int topicCount)
+    {
+        ClusterLoad load = new SimulatedCluster().AddNodes(3).Load;
+        NodeId[] nodes = [.. load.Nodes.Select(node => node.Id)];
+        PartitionLoad[] partitions =
+        [
+            .. from topic in Enumerable.Range(0, topicCount).Select(_ => TopicId.NewId())
+            from partition in Enumerable.Range(0, 50)
+            select new PartitionLoad(topic, partition, nodes),
+        ];
+
+        MovePlan plan = BalancePlanner.Plan(load with { Partitions = partitions }, diskPercentMax: 80, balances: true);
+
+        int[] taken = [.. plan.Moves.CountBy(move => (move.Partition.TopicId, move.Target[0])).Select(each => each.Value)];
+        Assert.Equal(2 * topicCount, taken.Length);
+        Assert.All(taken, count => Assert.InRange(count, 15, 18));
+    }
+
     [Fact]
     public void Leaders_GoToTheirPreferredRack_AndSpreadWithinIt()
     {

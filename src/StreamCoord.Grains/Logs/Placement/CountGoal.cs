@@ -9,6 +9,9 @@ internal sealed class CountGoal
     /// <summary>Moves then continue to this distance, so that the next new topic does not start them again.</summary>
     private const double EndTolerance = 0.05;
 
+    /// <summary>How many offers a taker compares. Otherwise two takers that alternate would each get one of two topics.</summary>
+    private const int ChoicesMax = 8;
+
     private readonly Layout _layout;
     private readonly BalanceGoal _goal;
     private readonly double _mean;
@@ -17,6 +20,9 @@ internal sealed class CountGoal
     private readonly int[] _counts;
     private readonly List<Layout.Partition>[] _offers;
     private readonly int[,] _examined;
+
+    // By topic and the node's index: what it has of that topic.
+    private readonly Dictionary<(TopicId, int), int> _topicCounts = [];
 
     // By rack and giver: how many of the first offers no node in that rack may take. Otherwise each would examine them again.
     private readonly int[,] _crowding;
@@ -34,7 +40,7 @@ internal sealed class CountGoal
             {
                 if (node.Index >= 0)
                 {
-                    _counts[node.Index]++;
+                    Count(partition, node.Index, 1);
                 }
                 if (mayBalance)
                 {
@@ -92,30 +98,44 @@ internal sealed class CountGoal
             crowding++;
         }
         _examined[taker, giver] = Math.Max(_examined[taker, giver], crowding);
-        while (_examined[taker, giver] < _offers[giver].Count)
+        List<Layout.Partition> offers = _offers[giver];
+        ref int first = ref _examined[taker, giver];
+        while (first < offers.Count && !MayMove(offers[first], from, to))
         {
-            Layout.Partition partition = _offers[giver][_examined[taker, giver]++];
-            if (TryMove(partition, from, to))
-            {
-                _counts[giver]--;
-                _counts[taker]++;
-                return;
-            }
+            first++;
         }
+        if (first == offers.Count)
+        {
+            return;
+        }
+        Layout.Partition best = offers[first];
+        foreach (Layout.Partition other in offers.Skip(first + 1).Take(ChoicesMax - 1))
+        {
+            bool isAsCheap = _goal == BalanceGoal.Leaders || other.Load.SizeBytes == best.Load.SizeBytes;
+            best = isAsCheap && SurplusOf(other) > SurplusOf(best) && MayMove(other, from, to) ? other : best;
+        }
+        if (_goal == BalanceGoal.Leaders)
+        {
+            _layout.Lead(best, to, _goal);
+        }
+        else
+        {
+            _layout.Replace(best, from, to, _goal);
+        }
+        Count(best, giver, -1);
+        Count(best, taker, 1);
+
+        int SurplusOf(Layout.Partition partition) =>
+            _topicCounts.GetValueOrDefault((partition.Load.TopicId, giver))
+            - _topicCounts.GetValueOrDefault((partition.Load.TopicId, taker));
     }
 
-    private bool TryMove(Layout.Partition partition, Layout.Node from, Layout.Node to)
+    private bool MayMove(Layout.Partition partition, Layout.Node from, Layout.Node to) =>
+        _goal == BalanceGoal.Leaders ? partition.MayLead(from, to) : _layout.MayEvenOut(partition, from, to);
+
+    private void Count(Layout.Partition partition, int node, int change)
     {
-        if (_goal == BalanceGoal.Leaders && partition.MayLead(from, to))
-        {
-            _layout.Lead(partition, to, _goal);
-            return true;
-        }
-        if (_goal == BalanceGoal.Replicas && _layout.MayEvenOut(partition, from, to))
-        {
-            _layout.Replace(partition, from, to, _goal);
-            return true;
-        }
-        return false;
+        _counts[node] += change;
+        _topicCounts[(partition.Load.TopicId, node)] = _topicCounts.GetValueOrDefault((partition.Load.TopicId, node)) + change;
     }
 }
