@@ -9,6 +9,8 @@ namespace StreamCoord.Cli.Tests.Undo;
 [RunsIn(TestTier.Soak)]
 public sealed class ShortHistoryTests
 {
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
     [Fact]
     public async Task ADeletion_WhoseBeginningIsCompacted_IsNotUndoneInPart()
     {
@@ -30,20 +32,15 @@ public sealed class ShortHistoryTests
     public async Task AReader_ThatCompactionOvertakes_IsToldSo()
     {
         await using Site site = await StartAsync(historyBytes: "1048576");
-        ICoordination tree = site.Server.Services.GetRequiredService<ICoordination>();
-        CancellationToken stop = TestContext.Current.CancellationToken;
         await site.RunAsync("znodes create /busy");
-        Zxid created = tree.AppliedZxid;
+        Zxid created = TreeOf(site).AppliedZxid;
         await WriteAsync(site, 12);
-        Zxid written = tree.AppliedZxid;
-        await using IAsyncEnumerator<WatchEvent> reader = Read(created).GetAsyncEnumerator(stop);
+        Zxid written = TreeOf(site).AppliedZxid;
+        await using IAsyncEnumerator<WatchEvent> reader = Read(site, created).GetAsyncEnumerator(Stop);
         Assert.True(await reader.MoveNextAsync());
 
         await WriteAsync(site, 60);
-        await Poll.ForAsync(
-            () => Record.ExceptionAsync(async () => await Read(written).AnyAsync(stop)).AsTask(),
-            failure => failure is HistoryGoneException
-        );
+        await AwaitCutAsync(site, written);
 
         await Assert.ThrowsAsync<HistoryGoneException>(async () =>
         {
@@ -52,14 +49,46 @@ public sealed class ShortHistoryTests
                 Assert.True(reader.Current.Zxid <= written);
             }
         });
-
-        IAsyncEnumerable<WatchEvent> Read(Zxid after) => tree.ReadHistoryAsync(ZNodeCaller.Service, "/busy", WatchKinds.Data, after, stop);
     }
 
-    private static Task<Site> StartAsync(string historyBytes) =>
+    [Fact]
+    public async Task AChangeTopic_ThatCannotCatchUp_SaysFromWhereItMayLackChanges()
+    {
+        using var directory = new TemporaryDirectory();
+        await using (Site first = await StartAsync(historyBytes: "65536", directory.Path))
+        {
+            await first.RunAsync("znodes create /app a");
+            await first.RunAsync("znodes create /busy");
+            await first.RunAsync("topics create changes -c streamcoord.znodes.path=/app");
+            await Poll.ForAsync(() => first.ReadAsync("changes"), read => read == "0:a");
+            Zxid written = TreeOf(first).AppliedZxid;
+            await WriteAsync(first, 30);
+            await AwaitCutAsync(first, written);
+        }
+
+        await using Site site = await StartAsync(historyBytes: "65536", directory.Path);
+
+        await Poll.ForAsync(() => site.ReadAsync("changes"), read => read == "0:a 1:a");
+        Assert.DoesNotContain("missed_after", await site.RunAsync("consume changes -p 0 -o 0 -n 1 -f %h"), StringComparison.Ordinal);
+        Assert.Contains("missed_after=0x", await site.RunAsync("consume changes -p 0 -o 1 -n 1 -f %h"), StringComparison.Ordinal);
+    }
+
+    private static ICoordination TreeOf(Site site) => site.Server.Services.GetRequiredService<ICoordination>();
+
+    private static IAsyncEnumerable<WatchEvent> Read(Site site, Zxid after) =>
+        TreeOf(site).ReadHistoryAsync(ZNodeCaller.Service, "/busy", WatchKinds.Data, after, Stop);
+
+    private static async Task AwaitCutAsync(Site site, Zxid after) =>
+        await Poll.ForAsync(
+            () => Record.ExceptionAsync(async () => await Read(site, after).AnyAsync(Stop)).AsTask(),
+            failure => failure is HistoryGoneException
+        );
+
+    private static Task<Site> StartAsync(string historyBytes, string? directory = null) =>
         Site.StartAsync(
             new()
             {
+                DataDirectory = directory,
                 Settings =
                 {
                     ["ZNodes:HistoryBytes"] = historyBytes,
