@@ -181,13 +181,7 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             """{"value":"1000000000"}""",
             HttpStatusCode.NoContent
         );
-        await cluster.SendUntilAsync(
-            HttpMethod.Delete,
-            $"{topics}/while-{existing}",
-            null,
-            HttpStatusCode.NoContent,
-            HttpStatusCode.NotFound
-        );
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/while-{existing}", null, HttpStatusCode.NoContent);
     }
 
     // With a partition for each silo, one would be on the failing disk unless that is avoided.
@@ -202,7 +196,7 @@ public sealed class DiskFaultTests(SharedCluster shared, ITestOutputHelper outpu
             HttpAnswer written = await cluster.SendUntilAsync(HttpMethod.Post, $"{topics}/unreplicated/records", record, HttpStatusCode.OK);
             Assert.True(written.Json.TryGetProperty("offset", out _), written.Body);
         }
-        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/unreplicated", null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/unreplicated", null, HttpStatusCode.NoContent);
     }
 
     private static IAdminClient Connect(TestCluster cluster) =>

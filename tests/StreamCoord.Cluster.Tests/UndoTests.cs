@@ -55,7 +55,7 @@ public sealed class UndoTests(PostgreSqlServer server)
         await using TestCluster cluster = await TestCluster.StartAsync(server, TestCluster.SelectedStore ?? StoreKind.Quorum);
         string topics = $"{await cluster.FindClusterPathAsync()}/topics";
         await cluster.SendUntilAsync(HttpMethod.Post, topics, Scratch, HttpStatusCode.Created);
-        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/scratch", null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/scratch", null, HttpStatusCode.NoContent);
         ClusterNode lost = cluster.Nodes[0];
 
         await lost.KillAsync();
@@ -90,7 +90,7 @@ public sealed class UndoTests(PostgreSqlServer server)
         string replica = (await cluster.ReadRowsAsync()).Single(row => row.Replicas.Length == 1).Replicas;
         ClusterNode holder = cluster.Nodes.Single(node => $"{node.Number}" == replica);
         await holder.TerminateAsync();
-        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/single", null, HttpStatusCode.NoContent, HttpStatusCode.NotFound);
+        await cluster.SendUntilAsync(HttpMethod.Delete, $"{topics}/single", null, HttpStatusCode.NoContent);
         await cluster.SendUntilAsync(HttpMethod.Post, topics, Single, HttpStatusCode.Created);
         HttpAnswer list = await cluster.SendUntilAsync(HttpMethod.Get, "/v1/undo?kind=topic", null, HttpStatusCode.OK);
         string undo = $"/v1/undo/{list.Json.GetProperty("items")[0].GetProperty("id")}";
@@ -115,7 +115,9 @@ public sealed class UndoTests(PostgreSqlServer server)
             new ConsumerConfig { BootstrapServers = servers, GroupId = "reader" }
         ).Build();
         consumer.Assign(new TopicPartitionOffset("single-restored", 0, Confluent.Kafka.Offset.Beginning));
-        Assert.Equal("committed", consumer.Consume(limit).Message.Value);
+        ConsumeResult<Null, string> first = consumer.Consume(limit);
+        Assert.Equal("committed", first.Message.Value);
+        Assert.True(first.Offset > 0, "The aborted record did not return.");
 
         async Task CommitAsync(string topic)
         {

@@ -215,13 +215,19 @@ internal sealed class TestCluster : IAsyncDisposable
     public async Task<HttpAnswer> SendUntilAsync(HttpMethod method, string target, string? body, params HttpStatusCode[] accepted)
     {
         int attempts = 0;
+        // An attempt that times out can still take effect, and the next one then finds nothing to delete or undo.
+        bool removes =
+            method == HttpMethod.Delete || (method == HttpMethod.Post && target.StartsWith("/v1/undo/", StringComparison.Ordinal));
         HttpAnswer? found = await Poll.ForAsync(
             () => SendAsync(Nodes[attempts++ % NodeCount], method, target, body),
-            answer => answer is not null && accepted.Contains(answer.Status),
+            answer =>
+                answer is not null && (accepted.Contains(answer.Status) || (WasRemoved(answer) && accepted.Any(code => (int)code < 300))),
             WholeLimit,
             text: $"{method} {target} returns {string.Join(" or ", accepted)}"
         );
         return found!;
+
+        bool WasRemoved(HttpAnswer answer) => removes && attempts > 1 && answer.Status == HttpStatusCode.NotFound;
     }
 
     /// <summary>Turns the balancer on, or turns it off and waits for its last move.</summary>
