@@ -108,7 +108,7 @@ internal sealed partial class Backup(
         LogWritten(logger, manifest.BackupId, files.WrittenBytes);
     }
 
-    // Within a pause, only a user's deletion takes records away, and the backup goes on without them.
+    // Missing records are acceptable only if a user deleted them. After a lapse, retention may have deleted them instead.
     private void FailIfLapsed(PartitionCut? missed)
     {
         if (missed is not null && pauses.MayHaveLapsed)
