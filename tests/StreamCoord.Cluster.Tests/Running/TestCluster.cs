@@ -218,16 +218,21 @@ internal sealed class TestCluster : IAsyncDisposable
         // An attempt that times out can still take effect, and the next one then finds nothing to delete or undo.
         bool removes =
             method == HttpMethod.Delete || (method == HttpMethod.Post && target.StartsWith("/v1/undo/", StringComparison.Ordinal));
+        bool isInDoubt = false;
         HttpAnswer? found = await Poll.ForAsync(
             () => SendAsync(Nodes[attempts++ % NodeCount], method, target, body),
-            answer =>
-                answer is not null && (accepted.Contains(answer.Status) || (WasRemoved(answer) && accepted.Any(code => (int)code < 300))),
+            IsDone,
             WholeLimit,
             text: $"{method} {target} returns {string.Join(" or ", accepted)}"
         );
         return found!;
 
-        bool WasRemoved(HttpAnswer answer) => removes && attempts > 1 && answer.Status == HttpStatusCode.NotFound;
+        bool IsDone(HttpAnswer? answer)
+        {
+            isInDoubt |= answer is null or { Status: >= HttpStatusCode.InternalServerError };
+            bool wasRemoved = removes && isInDoubt && answer is { Status: HttpStatusCode.NotFound };
+            return answer is not null && (accepted.Contains(answer.Status) || (wasRemoved && accepted.Any(code => (int)code < 300)));
+        }
     }
 
     /// <summary>Turns the balancer on, or turns it off and waits for its last move.</summary>
