@@ -30,6 +30,12 @@ public sealed class SimulatedDisk : ILogDisk
     /// <summary>Called before every file flush. It blocks that flush, but not other users of the disk.</summary>
     public Action? OnFlush { get; set; }
 
+    /// <summary>Like <see cref="OnFlush"/>, before a file is opened for writing. Receives its path.</summary>
+    public Action<string>? OnOpen { get; set; }
+
+    /// <summary>Like <see cref="OnFlush"/>, before every read. Receives the file's path.</summary>
+    public Action<string>? OnRead { get; set; }
+
     /// <summary>
     /// The number of changes (writes, flushes, creations, renames, deletions) until a simulated kill. All later changes fail.
     /// </summary>
@@ -136,6 +142,7 @@ public sealed class SimulatedDisk : ILogDisk
 
     public ILogFile Open(string path)
     {
+        OnOpen?.Invoke(path);
         lock (_gate)
         {
             if (!_directories.Contains(Path.GetDirectoryName(path)!))
@@ -313,6 +320,7 @@ public sealed class SimulatedDisk : ILogDisk
 
         public int Read(Span<byte> buffer, long position)
         {
+            disk.OnRead?.Invoke(path);
             lock (disk._gate)
             {
                 ObjectDisposedException.ThrowIf(_disposed, this);
