@@ -43,6 +43,39 @@ public sealed class RecoveryBudgetTests
     }
 
     [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ALogThatCannotSaveItsRecoveryPoint_DoesNotStopTheOthers(bool isDiskError)
+    {
+        await using LogHarness harness = await LogHarness.StartAsync(options: Budget(BudgetBytes));
+        int failures = 0;
+        harness.Simulated.OnOpen = path =>
+        {
+            if (path == Path.Combine(harness.Directory, "recovery-point.tmp"))
+            {
+                Interlocked.Increment(ref failures);
+                throw isDiskError ? new IOException("Input/output error") : new UnauthorizedAccessException("Permission denied");
+            }
+        };
+        PartitionLog[] logs = [harness.Log, harness.LogOf(1), harness.LogOf(2)];
+        await Task.WhenAll(logs[1..].Select(log => log.BeginEpochAsync(new LeaderEpoch(1))));
+
+        // The failing log exceeds the budget first, and stays the largest, so every round begins with it.
+        foreach (PartitionLog log in logs)
+        {
+            for (int i = 0; i < 20; i++)
+            {
+                await log.AppendAsync(TestRecord.Batch(harness.Record(new string('v', BudgetBytes / 10))), RequiredAcks.All);
+                await harness.Manager.Recovery.Saving;
+            }
+        }
+
+        long[] tails = await harness.Manager.MeasureRecoveryAsync([(LogHarness.Topic, 0), (LogHarness.Topic, 1), (LogHarness.Topic, 2)]);
+        Assert.True(failures > 0 && tails[0] > 2 * BudgetBytes);
+        Assert.InRange(tails[1] + tails[2], 0, BudgetBytes);
+    }
+
+    [Theory]
     [InlineData("1")]
     [InlineData("1000000")]
     public async Task AKillAtEveryChangeOfTheDisk_LosesNoProducerTransactionOrEpoch(string flushMessages)
