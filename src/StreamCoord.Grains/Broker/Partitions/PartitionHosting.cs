@@ -33,13 +33,16 @@ public static class PartitionHosting
         services.AddSingleton<IValidateOptions<LogOptions>, LogOptionsValidator>();
         services.TryAddSingleton<ILogDisk, PhysicalDisk>();
         services.TryAddSingleton(TimeProvider.System);
+        services.TryAddSingleton<FullCollection>(Collect);
         services.AddSingleton(provider => new LogManager(
             provider.GetRequiredService<ILogDisk>(),
             dataDirectory,
             provider.GetRequiredService<IOptions<LogOptions>>().Value,
             provider.GetRequiredService<TimeProvider>(),
             provider.GetRequiredService<ILogger<LogManager>>(),
-            collectsWhenIdle ? () => GiveMemoryBack(provider.GetService<ClientReads>()) : null,
+            collectsWhenIdle
+                ? () => GiveMemoryBack(provider.GetService<ClientReads>(), provider.GetRequiredService<FullCollection>())
+                : null,
             TreePartition.TopicId
         )
         {
@@ -74,9 +77,11 @@ public static class PartitionHosting
 
     // An idle silo allocates too little to trigger a collection, so earlier garbage would stay in memory: about 70 MB after writing to
     // 10,000 partitions. Only a blocking collection returns all of it, and that would stop the readers of a large tree for seconds.
-    private static void GiveMemoryBack(ClientReads? reads)
-    {
-        bool mayBlock = reads?.TakeAny() != true;
+    private static void GiveMemoryBack(ClientReads? reads, FullCollection collect) => collect(mayBlock: reads?.TakeAny() != true);
+
+    private static void Collect(bool mayBlock) =>
         GC.Collect(GC.MaxGeneration, mayBlock ? GCCollectionMode.Aggressive : GCCollectionMode.Forced, mayBlock, compacting: mayBlock);
-    }
 }
+
+/// <summary>Runs a full garbage collection. Tests replace it, because all silos of their process share one collector.</summary>
+internal delegate void FullCollection(bool mayBlock);
