@@ -11,6 +11,7 @@
 #   tests/simulate.sh --znodes             whole silos, and ZooKeeper clients with sessions, watches and locks
 #   tests/simulate.sh --apps               whole silos, and programs with the C# client
 #   tests/simulate.sh --echoes             whole silos, whose grain calls arrive again after their responses
+#   tests/simulate.sh --backups            whole silos with incremental backups, each of which is checked
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

@@ -72,6 +72,9 @@ backup:
   # A cron expression, in UTC. Empty for no backups.
   schedule: ""
   keep: 7
+  # Uploads only new records, so that the schedule can be every few minutes. One backup a day then stays for keepDays.
+  incremental: false
+  keepDays: 7
   # Either s3://bucket/prefix or azure://container/prefix, and a secret whose keys are variables, such as AWS_ACCESS_KEY_ID or
   # AZURE_STORAGE_CONNECTION_STRING,
   bucket: ""

@@ -193,7 +193,7 @@ static async Task<int> RunAsync(string[] args)
                 compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
                 steady OPTIONS           the same servers at fixed rates: CPU time, and latency from producer to consumer; see its --help
                 disk OPTIONS             records and znodes beside bulk work, on a volume of Disk/clouddisk.sh; see its --help
-                large-silo SILO DIRECTORY [GB ...]   a restart after kill -9 with so much data, a backup's pause, and a stop
+                large-silo SILO DIRECTORY [GB ...]   a restart after kill -9 with so much data, backups, and a stop
                 table-changes            the cost of one change of leader in small and large leadership tables
                 compaction SILO          produce latency while 1 GB is compacted
                 undo SILO                the undo of a deleted topic of 10 GB

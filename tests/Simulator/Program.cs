@@ -14,7 +14,8 @@ var leases = new Option<bool>("--leases") { Description = "Run whole silos, and 
 var znodes = new Option<bool>("--znodes") { Description = "Run whole silos, and ZooKeeper clients with sessions, watches and locks." };
 var apps = new Option<bool>("--apps") { Description = "Run whole silos, and programs with the C# client." };
 var echoes = new Option<bool>("--echoes") { Description = "Run whole silos, and deliver grain calls again after their responses." };
-Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps, echoes];
+var backups = new Option<bool>("--backups") { Description = "Run whole silos with incremental backups, and check every backup." };
+Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps, echoes, backups];
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
@@ -28,12 +29,13 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     znodes,
     apps,
     echoes,
+    backups,
 };
 command.Validators.Add(given =>
 {
     if (kinds.Count(given.GetValue) > 1)
     {
-        given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes, --apps and --echoes.");
+        given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes, --apps, --echoes and --backups.");
     }
 });
 command.SetAction(given =>

@@ -48,6 +48,7 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
                 "--znodes" => new BrokerSchedule(world, Focus.ZooKeeper),
                 "--apps" => new BrokerSchedule(world, Focus.Apps),
                 "--echoes" => new BrokerSchedule(world, Focus.Echoes),
+                "--backups" => new IncrementalSchedule(world),
                 "--leases" => new LeaseSchedule(world),
                 _ => new Schedule(world, kind == "--keys"),
             };

@@ -117,6 +117,10 @@ Backup:KeyFile: /backup-keys/keys
 {{- end }}
 Backup:Schedule: {{ quote .schedule }}
 Backup:Keep: {{ .keep }}
+{{- if .incremental }}
+Backup:Incremental: true
+Backup:KeepDays: {{ .keepDays }}
+{{- end }}
 Backup:Target: {{ empty .existingClaim | ternary (.bucket | default $tier) "/backups/streamcoord" | quote }}
 {{- end }}
 {{- end }}

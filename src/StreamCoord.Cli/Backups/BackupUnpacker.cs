@@ -22,9 +22,15 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
             throw new CliException(ExitCodes.Refused, $"'{directory}' is not empty. Restore into a new or empty directory.");
         }
         DirectoryInfo logs = root.CreateSubdirectory(LogLayout.Root);
+        var tables = new DirectoryInfo(Path.Combine(directory, BackupCopies.FilesRoot));
         try
         {
-            BackupContents contents = await new BackupReader(store, name) { Progress = progress, Extract = Write }.ReadAsync(stop);
+            BackupContents contents = await new BackupReader(store, name)
+            {
+                Progress = progress,
+                Extract = Write,
+                ExtractPart = Append,
+            }.ReadAsync(stop);
             if (contents.Damage is { } damage && !acceptsDamage)
             {
                 throw new CliException(
@@ -33,7 +39,12 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
                         + "Name another archive, or add --accept-damage to restore what is intact."
                 );
             }
-            foreach (DirectoryInfo written in logs.EnumerateDirectories("*", SearchOption.AllDirectories).Concat([logs, root]))
+            foreach (
+                DirectoryInfo written in ((DirectoryInfo[])[logs, tables])
+                    .Where(each => Directory.Exists(each.FullName))
+                    .SelectMany(each => each.EnumerateDirectories("*", SearchOption.AllDirectories).Append(each))
+                    .Append(root)
+            )
             {
                 _disk.FlushDirectory(written.FullName);
             }
@@ -46,6 +57,10 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
         {
             File.Delete(Path.Combine(directory, RestoredBackup.FileName));
             logs.Delete(recursive: true);
+            if (Directory.Exists(tables.FullName))
+            {
+                tables.Delete(recursive: true);
+            }
             if (failure is InvalidDataException)
             {
                 throw new CliException(
@@ -55,6 +70,19 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
             }
             throw;
         }
+    }
+
+    private void Append(string name, ReadOnlyMemory<byte> part)
+    {
+        string path = Path.Combine(directory, name);
+        if (!File.Exists(path))
+        {
+            Write(name, part);
+            return;
+        }
+        using var file = new FileStream(path, FileMode.Append);
+        file.Write(part.Span);
+        PrivateFile.Flush(file);
     }
 
     private void Write(string name, ReadOnlyMemory<byte> content)

@@ -32,7 +32,7 @@ internal sealed class KeyCensus
             {
                 _counts.AddOrUpdate(id, 1, (_, count) => count + 1);
             }
-            else if (isArchive || path is [_, "partitions" or "tables" or "trash", ..])
+            else if (isArchive || path is [_, "partitions" or "tables" or "trash" or "files", ..])
             {
                 Interlocked.Increment(ref _plain);
             }

@@ -7,7 +7,7 @@ using StreamCoord.ZNodes.Copies;
 namespace StreamCoord.Cli.Backups;
 
 /// <summary>An archive from which a part is restored. Nothing of it is used before all of it has been verified. Stateless.</summary>
-internal sealed class SourceArchive(Invocation call, IBackupStore store, string name)
+internal sealed class SourceArchive(Invocation call, IBackupStore store, string name, string? topic = null)
 {
     /// <summary>How much memory the znodes that are read from it may take.</summary>
     public static long ZNodeBytesMax => GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4;
@@ -20,7 +20,12 @@ internal sealed class SourceArchive(Invocation call, IBackupStore store, string 
         using var progress = new ArchiveProgress(call.Terminal, "Verifying");
         try
         {
-            BackupContents contents = await new BackupReader(store, name) { Progress = progress.Show, Extract = take }.ReadAsync(call.Stop);
+            BackupContents contents = await new BackupReader(store, name)
+            {
+                Progress = progress.Show,
+                Extract = take,
+                WantsTopic = IsNeeded,
+            }.ReadAsync(call.Stop);
             return contents.Damage is { } damage ? throw Damaged(damage) : BackupManifest.Read(contents.Manifest.Span);
         }
         catch (InvalidDataException problem)
@@ -57,7 +62,7 @@ internal sealed class SourceArchive(Invocation call, IBackupStore store, string 
         using var enough = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
         try
         {
-            await new BackupReader(store, name) { ExtractAsync = TakeAsync }.ReadAsync(enough.Token);
+            await new BackupReader(store, name) { ExtractAsync = TakeAsync, WantsTopic = each => each == topic }.ReadAsync(enough.Token);
         }
         catch (Exception end) when (end is InvalidDataException || (end is OperationCanceledException && left.Count == 0))
         {
@@ -78,6 +83,8 @@ internal sealed class SourceArchive(Invocation call, IBackupStore store, string 
             }
         }
     }
+
+    private bool IsNeeded(string each) => each == topic || TopicName.IsInternal(each);
 
     private CliException Damaged(string damage) =>
         new(ExitCodes.Refused, $"{name} is damaged. {damage} Nothing was restored. Name another archive.");

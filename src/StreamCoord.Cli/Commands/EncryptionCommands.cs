@@ -32,7 +32,10 @@ internal static class EncryptionCommands
             [
                 (new Command("add-key", "Create the key file, or add a key that encrypts from now on.") { Config }, AddKeyAsync),
                 (new Command("keys", "Show which keys the stored archives and objects need.") { Locations, Config }, ListKeysAsync),
-                (new Command("decrypt", "Write an encrypted archive as a plain tar file.") { Source, Target, Config }, DecryptAsync),
+                (
+                    new Command("decrypt", "Write an encrypted or incremental backup as a plain tar file.") { Source, Target, Config },
+                    DecryptAsync
+                ),
             ]
         );
 
@@ -118,7 +121,9 @@ internal static class EncryptionCommands
             await using (file)
             {
                 using var progress = new ArchiveProgress(call.Terminal, "Decrypting");
-                await store.ReadAsync(name, file, progress.Show, call.Stop);
+                await new RestoreHold(call, store, name).RunAsync(() =>
+                    new PlainArchive(call, store, name).WriteAsync(file, progress.Show)
+                );
                 PrivateFile.Flush(file);
             }
         }

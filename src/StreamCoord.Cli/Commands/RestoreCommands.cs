@@ -122,7 +122,22 @@ internal static class RestoreCommands
             string? problem;
             using (var progress = new ArchiveProgress(call.Terminal, "Verifying"))
             {
-                problem = await verifier.FindProblemAsync(name, progress.Show, call.Stop);
+                try
+                {
+                    problem = await verifier.FindProblemAsync(name, progress.Show, call.Stop);
+                }
+                catch (IOException) when (call.Value(Every))
+                {
+                    if (await HasExpiredAsync(call, store, name))
+                    {
+                        continue;
+                    }
+                    throw;
+                }
+            }
+            if (problem is not null && call.Value(Every) && await HasExpiredAsync(call, store, name))
+            {
+                continue;
             }
             code = problem is null ? code : ExitCodes.Damaged;
             json.Add(new JsonObject { ["name"] = name, ["problem"] = problem });
@@ -133,6 +148,18 @@ internal static class RestoreCommands
         }
         call.Print(json, () => { });
         return code;
+    }
+
+    // The schedule may delete a backup, and its objects, while the others are verified.
+    private static async Task<bool> HasExpiredAsync(Invocation call, IBackupStore store, string name)
+    {
+        bool hasExpired =
+            Path.GetFileName(call.Value(Source)) != name && !(await store.ListAsync(call.Stop)).Any(each => each.Name == name);
+        if (hasExpired)
+        {
+            call.Terminal.Note($"{name} has been deleted meanwhile.");
+        }
+        return hasExpired;
     }
 
     private static Task<int> RestoreAsync(Invocation call) =>
@@ -162,27 +189,30 @@ internal static class RestoreCommands
         TopicRestoreStatus? unfinished = await cluster.FindUnfinishedAsync();
         (IBackupStore store, string[] names) = await FindAsync(call, takesAll: unfinished is not null);
         string name = Array.Find(names, each => unfinished is not null && RestoreId.BeganWith(unfinished.Id, each)) ?? names[^1];
-        await new TopicRestore(call, new SourceArchive(call, store, name), () => OpenTier(call, store), cluster).RunAsync(
-            topic,
-            unfinished
-        );
+        var restore = new TopicRestore(call, new SourceArchive(call, store, name, topic), () => OpenTier(call, store), cluster);
+        await new RestoreHold(call, store, name).RunAsync(() => restore.RunAsync(topic, unfinished));
         return ExitCodes.Done;
     }
 
     private static async Task<int> RestoreSubtreeAsync(Invocation call, SubtreeMove move)
     {
         (IBackupStore store, string[] names) = await FindAsync(call, takesAll: false);
-        await new SubtreeRestore(call, new SourceArchive(call, store, names[0]), move).RunAsync();
+        await new RestoreHold(call, store, names[0]).RunAsync(
+            new SubtreeRestore(call, new SourceArchive(call, store, names[0]), move).RunAsync
+        );
         return ExitCodes.Done;
     }
 
     private static async Task<int> UnpackAsync(Invocation call, string directory)
     {
         (IBackupStore store, string[] names) = await FindAsync(call, takesAll: false);
-        BackupContents backup;
+        var unpacker = new BackupUnpacker(directory, call.Value(AcceptDamage));
+        BackupContents backup = null!;
         using (var progress = new ArchiveProgress(call.Terminal, "Restoring"))
         {
-            backup = await new BackupUnpacker(directory, call.Value(AcceptDamage)).UnpackAsync(store, names[0], progress.Show, call.Stop);
+            await new RestoreHold(call, store, names[0]).RunAsync(async () =>
+                backup = await unpacker.UnpackAsync(store, names[0], progress.Show, call.Stop)
+            );
         }
         if (backup.Damage is { } damage)
         {

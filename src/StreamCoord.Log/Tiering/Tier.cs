@@ -18,7 +18,7 @@ public sealed class Tier(IObjectStore store, ITierCatalog catalog, TierOptions o
 
     private static readonly TimeSpan Recent = TimeSpan.FromMinutes(1);
 
-    private readonly TierMetrics _metrics = new();
+    private readonly TierMetrics _metrics = new(isForBackups: catalog is NoCatalog);
     private readonly DownloadCache _indexes = new(IndexCacheBytes, time);
     private volatile Tuple<string, long>? _readFailure;
 
@@ -256,10 +256,7 @@ public sealed class Tier(IObjectStore store, ITierCatalog catalog, TierOptions o
         }
         catch (FileNotFoundException missing)
         {
-            throw new TierException(
-                $"The tier's object '{key}' is missing. Check --tier and the bucket's lifecycle rules. {TierException.Remedy}",
-                missing
-            )
+            throw new TierException($"The tier's object '{key}' is missing. {TierException.WhereToLook} {TierException.Remedy}", missing)
             {
                 IsDamage = true,
             };

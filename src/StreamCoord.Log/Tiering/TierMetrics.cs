@@ -2,19 +2,22 @@ using System.Diagnostics.Metrics;
 
 namespace StreamCoord.Log.Tiering;
 
-/// <summary>Counts a silo's requests to the tier, by operation. Thread-safe.</summary>
+/// <summary>Counts a silo's requests to the tier or for its backups' objects, by operation. Thread-safe.</summary>
 internal sealed class TierMetrics : IDisposable
 {
-    private readonly Meter _meter = new("StreamCoord.Tier");
+    private readonly Meter _meter;
     private readonly Counter<long> _requests;
     private readonly Counter<long> _failures;
     private readonly Counter<long> _transferred;
 
-    public TierMetrics()
+    public TierMetrics(bool isForBackups)
     {
-        _requests = _meter.CreateCounter<long>("streamcoord.tier.requests", "{request}", "Uploads, downloads and deletions.");
-        _failures = _meter.CreateCounter<long>("streamcoord.tier.failures", "{request}", "Those that failed or found damage.");
-        _transferred = _meter.CreateCounter<long>("streamcoord.tier.transferred", "By", "The bytes of those that succeeded.");
+        (_meter, string prefix) = isForBackups
+            ? (new Meter("StreamCoord.Backups"), "streamcoord.backup")
+            : (new Meter("StreamCoord.Tier"), "streamcoord.tier");
+        _requests = _meter.CreateCounter<long>($"{prefix}.requests", "{request}", "Uploads, downloads and deletions.");
+        _failures = _meter.CreateCounter<long>($"{prefix}.failures", "{request}", "Those that failed or found damage.");
+        _transferred = _meter.CreateCounter<long>($"{prefix}.transferred", "By", "The bytes of those that succeeded.");
     }
 
     public void Count(string operation, int sizeBytes, bool hasFailed)

@@ -10,7 +10,7 @@ using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Disk;
 
-/// <summary>Measures what must not grow with the stored data: a restart after a crash, a backup's pause, and a stop.</summary>
+/// <summary>Measures what must not grow with the stored data: a restart after a crash, a backup, and a stop.</summary>
 internal static partial class LargeSiloLoad
 {
     private const string Topic = "large";
@@ -58,13 +58,50 @@ internal static partial class LargeSiloLoad
         }
         EvictLogs(directory);
         long started = Stopwatch.GetTimestamp();
-        await using SiloProcess next = await SiloProcess.StartAsync(directory);
-        report("ready after s", Stopwatch.GetElapsedTime(started).TotalSeconds);
-        using var again = new KafkaLink(next.Kafka);
-        again.Produce(new ProduceFrame(Topic, ProduceFrame.Batch(), all));
-        report("all written after s", Stopwatch.GetElapsedTime(started).TotalSeconds);
-        report("a backup's pause ms", await MeasurePauseAsync(next));
+        await using (SiloProcess next = await SiloProcess.StartAsync(directory))
+        {
+            report("ready after s", Stopwatch.GetElapsedTime(started).TotalSeconds);
+            using var again = new KafkaLink(next.Kafka);
+            again.Produce(new ProduceFrame(Topic, ProduceFrame.Batch(), all));
+            report("all written after s", Stopwatch.GetElapsedTime(started).TotalSeconds);
+            report("a backup's pause ms", await MeasurePauseAsync(next));
+            await next.StopAsync();
+        }
+        await MeasureIncrementAsync(directory, all, report);
     }
+
+    // The target is on the machine's own disk, and keeps all backups, so its growth is what was uploaded.
+    private static async Task MeasureIncrementAsync(string directory, int[] partitions, Action<string, double> report)
+    {
+        DirectoryInfo target = Directory.CreateTempSubdirectory("streamcoord-backups-");
+        string[] options = ["Schedule=* * * * *", "Incremental=true", "Keep=0", $"Target={target.FullName}"];
+        await using (
+            SiloProcess silo = await SiloProcess.StartAsync(directory, [.. options.Select(each => $"--StreamCoord:Backup:{each}")])
+        )
+        {
+            var clock = Stopwatch.StartNew();
+            await AwaitBackupAsync(1);
+            report("first backup s", clock.Elapsed.TotalSeconds);
+            long before = SizeOfTarget();
+            report("first backup MB", before / 1e6);
+            using var link = new KafkaLink(silo.Kafka);
+            var frame = new ProduceFrame(Topic, ProduceFrame.Batch(200_000, valueBytes: 1_000), partitions);
+            long requests = link.Produce(frame, inFlight: 2, Limit.Requests((long)Math.Round(100e6 / frame.PayloadBytes))).Count;
+            report("new records MB", requests * frame.PayloadBytes / 1e6);
+            // A backup may have begun during the writes.
+            await AwaitBackupAsync(Pause.Count(silo.Output) + 1);
+            report("uploaded since MB", (SizeOfTarget() - before) / 1e6);
+            report("longest pause of these ms", Pause.Matches(silo.Output).Max(ValueOf));
+
+            Task AwaitBackupAsync(int count) =>
+                Poll.UntilAsync(() => target.GetFiles("*.tar").Length >= count, limit: TimeSpan.FromMinutes(20));
+        }
+        target.Delete(recursive: true);
+
+        long SizeOfTarget() => target.EnumerateFiles("*", SearchOption.AllDirectories).Sum(file => file.Length);
+    }
+
+    private static double ValueOf(Match pause) => double.Parse(pause.Groups[1].ValueSpan, CultureInfo.InvariantCulture);
 
     private static async Task MeasureStopAsync(string directory, Action<string, double> report)
     {
@@ -99,7 +136,7 @@ internal static partial class LargeSiloLoad
         using var request = new HttpRequestMessage(HttpMethod.Post, "/v1/backups");
         (await silo.Http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead)).EnsureSuccessStatusCode().Dispose();
         await Poll.UntilAsync(() => Pause.IsMatch(silo.Output));
-        return double.Parse(Pause.Match(silo.Output).Groups[1].ValueSpan, CultureInfo.InvariantCulture);
+        return ValueOf(Pause.Match(silo.Output));
     }
 
     // As after a restart of the machine.

@@ -33,6 +33,12 @@ internal sealed class Bucket(Cluster cluster)
 
     public bool IsDown { get; set; }
 
+    /// <summary>Makes it an immutable store.</summary>
+    public bool RefusesDeletions { get; set; }
+
+    /// <summary>Tests change it to lose or damage an object.</summary>
+    public Dictionary<string, byte[]> Objects => _objects;
+
     public int UploadCount { get; private set; }
 
     public IReadOnlyList<StoredBackup> Archives =>
@@ -40,14 +46,29 @@ internal sealed class Bucket(Cluster cluster)
 
     public IBackupStore Open(SimulatedProcess silo) => new Link(this, silo);
 
+    /// <summary>Returns a copy of the objects that responds at once.</summary>
+    public IBackupStore Freeze()
+    {
+        var copy = new Bucket(cluster);
+        foreach ((string key, byte[] content) in _objects)
+        {
+            copy._objects[key] = content;
+        }
+        return new Link(copy, silo: null);
+    }
+
     public Tier Connect(SimulatedProcess silo)
     {
         var link = new Link(this, silo);
         return new Tier(link, link, Options, silo);
     }
 
-    private async Task<T> CallAsync<T>(SimulatedProcess silo, Func<T> effect)
+    private async Task<T> CallAsync<T>(SimulatedProcess? silo, Func<T> effect)
     {
+        if (silo is null)
+        {
+            return effect();
+        }
         try
         {
             return await cluster.Network.CallAsync(silo, cluster.Outside, CallTimeoutMs, () =>
@@ -80,7 +101,7 @@ internal sealed class Bucket(Cluster cluster)
         return $"{_point}";
     }
 
-    private sealed class Link(Bucket bucket, SimulatedProcess silo) : IBackupStore, ITierCatalog
+    private sealed class Link(Bucket bucket, SimulatedProcess? silo) : IBackupStore, ITierCatalog
     {
         public Task PutAsync(string key, ArraySegment<byte> content, CancellationToken stop)
         {
@@ -106,7 +127,10 @@ internal sealed class Bucket(Cluster cluster)
             }
         }
 
-        public Task DeleteAsync(string key, CancellationToken stop) => bucket.CallAsync(silo, () => bucket._objects.Remove(key));
+        public Task DeleteAsync(string key, CancellationToken stop) =>
+            bucket.CallAsync(silo, () =>
+                bucket.RefusesDeletions ? throw new IOException("The store is immutable.") : bucket._objects.Remove(key)
+            );
 
         public Task<IReadOnlyList<StoredBackup>> ListAsync(CancellationToken stop) => bucket.CallAsync(silo, () => bucket.Archives);
 

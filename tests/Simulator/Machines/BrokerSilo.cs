@@ -46,6 +46,8 @@ internal sealed class BrokerSilo : SimulatedSilo
 
     private static readonly BackupSchedule EveryTenSeconds = new(CronExpression.Parse("*/10 * * * * *", CronFormat.IncludeSeconds));
 
+    private static readonly BackupSchedule EveryThreeSeconds = new(CronExpression.Parse("*/3 * * * * *", CronFormat.IncludeSeconds));
+
     public BrokerSilo(Cluster cluster, Machine machine, SimulatedProcess process, ProcessDisk disk, QuorumClusterStore store)
         : base(cluster, machine, process)
     {
@@ -162,9 +164,12 @@ internal sealed class BrokerSilo : SimulatedSilo
             Cluster.Setup.HasBackups
                 ? new BackupSettings
                 {
-                    Schedule = EveryTenSeconds,
+                    Schedule = Cluster.Setup.BackupDays is null ? EveryTenSeconds : EveryThreeSeconds,
                     Target = Cluster.Bucket.Open(Process),
                     Keep = 3,
+                    IsIncremental = Cluster.Setup.BackupDays is not null,
+                    KeepDays = Cluster.Setup.BackupDays ?? 0,
+                    ObjectOptions = new() { ObjectBytes = 32 * 1024, PageEntries = 2 },
                 }
                 : null,
             Restored,

@@ -23,5 +23,7 @@ internal sealed class DatabaseStore(QuorumClusterStore quorum) : IClusterStore
 
     public Task<byte[]> AgreeOnLoginSecretAsync() => quorum.AgreeOnLoginSecretAsync();
 
+    public Task<IReadOnlyList<StoredGrain>> ListGrainsAsync() => quorum.ListGrainsAsync();
+
     public void AddProviders(ISiloBuilder silo) => quorum.AddProviders(silo);
 }

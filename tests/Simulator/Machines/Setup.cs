@@ -48,6 +48,9 @@ internal sealed record Setup
     /// <summary>True if whole silos take scheduled backups, one of which is restored in the end.</summary>
     public bool HasBackups { get; init; }
 
+    /// <summary>If set, the backups are incremental, and this is their <c>Backup:KeepDays</c>.</summary>
+    public int? BackupDays { get; init; }
+
     /// <summary>Whether a silo holds so few groups that a client reaches the limit.</summary>
     public bool HasFewGroups { get; init; }
 

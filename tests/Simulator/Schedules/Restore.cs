@@ -91,7 +91,10 @@ internal sealed class Restore(Cluster original, Workload[] clients)
     private async Task<BackupManifest> UnpackAsync(string name, SimulatedDisk disk)
     {
         _world.Note($"{name} is restored");
-        var reader = new BackupReader(original.Bucket.Open(original.Outside), name)
+        var reader = new BackupReader(
+            original.Setup.BackupDays is null ? original.Bucket.Open(original.Outside) : original.Bucket.Freeze(),
+            name
+        )
         {
             Extract = (path, content) =>
             {

@@ -19,7 +19,7 @@ public sealed class GrainMethodTests
         ["It belongs to a connection, which its sender ends if the response is missing."] = "IZNodeClientGrain",
         ["It names the id of a topic, a backup or a copy."] =
             "IDeadLetterGrain ISharePartitionGrain.Change ILedRestoreGrain IBackupNodeGrain.KeepMaintenanceAway INodeTierReplicasGrain "
-            + "IBackupNeedsGrain ITreeCopyGrain.Copy",
+            + "IBackupNeedsGrain IBackupUploadGrain ITreeCopyGrain.Copy",
         ["It fences the producer, whose next request fails with that error."] = "ITransactionGrain.InitProducer",
         ["It names a member and its epoch. As in Kafka, a late one may give up partitions."] =
             "IConsumerGroupGrain.ConsumerHeartbeat ILedConsumerGroupGrain.StreamsHeartbeat IStreamsGroupGrain.Heartbeat",

@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Backups;
+using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Partitions;
 
@@ -18,11 +19,6 @@ internal sealed partial class Backup(
     ILogger logger
 ) : IBackup
 {
-    private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(2);
-
-    private readonly CancellationTokenSource _ended = new();
-    private Task _signs = Task.CompletedTask;
-
     // The smallest topics come first, so that retention is soon free again for most of them.
     private readonly PartitionCut[] _cuts =
     [
@@ -32,8 +28,11 @@ internal sealed partial class Backup(
     // The index of the cut that is being copied, and the first offset that is still needed of it.
     private volatile Tuple<int, Offset> _progress = new(0, Offset.Zero);
 
-    // Why the heartbeats have ended the backup, or null.
-    private volatile BackupFailedException? _failure;
+    // The tier's folder, once a partition has left records there.
+    private string? _tier;
+
+    // The first partition whose records were deleted before they could be copied.
+    private PartitionCut? _missed;
 
     /// <inheritdoc/>
     public Zxid Zxid => zxid;
@@ -44,113 +43,84 @@ internal sealed partial class Backup(
     /// <summary>If set, finds what need not be copied, because the tier has it.</summary>
     public Func<PartitionCut, CancellationToken, Task<UploadedPart?>>? FindUploaded { get; set; }
 
+    /// <summary>The partitions, in the order in which they should be copied.</summary>
+    public IReadOnlyList<PartitionCut> Cuts => _cuts;
+
+    public BackupManifest Manifest => manifest;
+
+    public BackupPauses Pauses => pauses;
+
     /// <inheritdoc/>
     public async Task WriteAsync(Stream output, CancellationToken cancellationToken)
     {
-        _signs = KeepMaintenanceAwayAsync();
-        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cancellationToken, _ended.Token);
-        try
-        {
-            await WriteArchiveAsync(output, stop.Token);
-        }
-        catch (OperationCanceledException) when (_failure is { } failure)
-        {
-            throw failure;
-        }
+        await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
+        var files = new BackupFiles(archive, manifest.TakenAt);
+        await pauses.KeepDuringAsync(stop => CopyAsync(files, stop), FindNeeds, cancellationToken);
+        pauses.FailIfLapsed(_missed);
+        BackupManifest written = _tier is null ? manifest : manifest with { Version = BackupManifest.TieredVersion, Tier = _tier };
+        await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
+        LogWritten(logger, manifest.BackupId, files.WrittenBytes);
     }
 
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync()
-    {
-        await _ended.CancelAsync();
-        await _signs;
-        _ended.Dispose();
-        await pauses.EndAsync();
-    }
+    public async ValueTask DisposeAsync() => await pauses.EndAsync();
 
-    private async Task WriteArchiveAsync(Stream output, CancellationToken cancellationToken)
+    private async Task CopyAsync(BackupFiles files, CancellationToken cancellationToken)
     {
-        await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
-        var files = new BackupFiles(archive, manifest.TakenAt);
         using var segment = new MemoryStream();
-        BackupManifest written = manifest;
-        PartitionCut? missed = null;
         foreach ((int index, PartitionCut cut) in _cuts.Index())
         {
             _progress = new(index, Offset.Zero);
             UploadedPart? uploaded = FindUploaded is null ? null : await FindUploaded(cut, cancellationToken);
-            written = uploaded is null ? written : written with { Version = BackupManifest.NewestVersion, Tier = uploaded.Owner };
+            _tier = uploaded?.Owner ?? _tier;
             Zxid? renamed = rows.Bindings.FindLastChange(cut.TopicId);
-            IPartitionGrain partition = grains.GetGrain<IPartitionGrain>(cut.Partition.ToString());
-            var copy = new PartitionCopy(partition, cut, zxid, segment, files, time, uploaded)
+            var copy = new PartitionCopy(
+                cut,
+                zxid,
+                segment,
+                (name, content) => files.WriteAsync(name, content, cancellationToken),
+                uploaded
+            )
             {
                 Advanced = next => _progress = new(index, next),
             };
-            await copy.RunAsync(cancellationToken);
-            missed ??= copy.HasMissedRecords ? cut : null;
-            FailIfLapsed(missed);
+            await copy.RunAsync(from => ReadAsync(cut, from, cancellationToken));
+            _missed ??= copy.HasMissedRecords ? cut : null;
+            pauses.FailIfLapsed(_missed);
             // A partition is read by its name, which may have belonged to another topic meanwhile.
             bool hasKeptName =
                 rows.FindNamed(cut.TopicId, cut.Partition) is not null && rows.Bindings.FindLastChange(cut.TopicId) == renamed;
-            if (cut.End > (uploaded?.End ?? cut.Start) && !hasKeptName)
+            if (cut.End.Value > (uploaded?.End ?? cut.Start.Value) && !hasKeptName)
             {
                 throw new BackupFailedException($"Topic '{cut.Partition.Topic}' was deleted during the backup. Take the backup again.");
             }
         }
         _progress = new(_cuts.Length, Offset.Zero);
-        // A pause may have ended since the last heartbeat.
-        if (await ExtendPausesAsync() is { } failure)
-        {
-            throw failure;
-        }
-        FailIfLapsed(missed);
-        await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
-        LogWritten(logger, manifest.BackupId, files.WrittenBytes);
     }
 
-    // Missing records are acceptable only if a user deleted them. After a lapse, retention may have deleted them instead.
-    private void FailIfLapsed(PartitionCut? missed)
+    private IAsyncEnumerable<LogChunk> ReadAsync(PartitionCut cut, Offset from, CancellationToken cancellationToken)
     {
-        if (missed is not null && pauses.MayHaveLapsed)
+        var log = new InternalLog(grains.GetGrain<IPartitionGrain>(cut.Partition.ToString()), (_, reason, _) =>
+            new BackupFailedException($"{cut.Partition} could not be read at offset {Offset.Max(from, _progress.Item2)}: {reason}")
+        )
         {
-            throw new BackupFailedException(
-                $"Records of {missed.Partition} were deleted while a silo could not be reached. Take the backup again."
-            );
-        }
-    }
-
-    private async Task KeepMaintenanceAwayAsync()
-    {
-        using var timer = new PeriodicTimer(HeartbeatInterval, time);
-        try
-        {
-            while (_failure is null && await timer.WaitForNextTickAsync(_ended.Token))
+            // The partition's leader may change while it is copied.
+            Rules = new()
             {
-                _failure = await ExtendPausesAsync();
-            }
-            await _ended.CancelAsync();
-        }
-        catch (OperationCanceledException)
-        {
-            // The backup has ended.
-        }
+                Retries = new(
+                    error => error is not (ErrorCode.CorruptMessage or ErrorCode.UnknownTopicOrPartition),
+                    new Retry(time, TimeSpan.FromSeconds(60), PauseMs: 200)
+                ),
+            },
+        };
+        return log.ReadAsync(from, cut.End, cancellationToken);
     }
 
-    private async Task<BackupFailedException?> ExtendPausesAsync()
+    private BackupNeeds FindNeeds()
     {
         (int index, Offset from) = _progress;
         ArraySegment<PartitionCut> left = new(_cuts, index, _cuts.Length - index);
-        var needs = new BackupNeeds(
-            [.. left.Select(cut => cut.TopicId).Distinct()],
-            left is [var first, ..] ? first.Partition.Partition : 0,
-            from
-        );
-        return await pauses.ExtendAsync(needs) is { } full
-            ? new(
-                $"The disk of broker {full} is full, so its retention has deleted records that the backup had yet to copy. "
-                    + "Free some space, and take the backup again."
-            )
-            : null;
+        return new([.. left.Select(cut => cut.TopicId).Distinct()], left is [var first, ..] ? first.Partition.Partition : 0, from);
     }
 
     [LoggerMessage(3011, LogLevel.Information, "Backup {BackupId} completed: {SizeBytes} bytes.")]

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
+using StreamCoord.Grains.QuorumStore;
 
 namespace StreamCoord.Grains.Backups;
 
@@ -23,7 +24,10 @@ internal sealed record BackupManifest(
     public const string FileName = "restore.json";
 
     /// <summary>The version of a backup that refers to the tier. An older build would restore it without those records.</summary>
-    public const int NewestVersion = 2;
+    public const int TieredVersion = 2;
+
+    /// <summary>The version of an incremental backup, whose archive has only this file.</summary>
+    public const int NewestVersion = 3;
 
     private const int CompleteVersion = 1;
 
@@ -34,6 +38,17 @@ internal sealed record BackupManifest(
     /// <summary>Whether the silo that took it was started with <c>--secure</c>.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool Secured { get; init; }
+
+    /// <summary>Where the records are, if the backup is incremental.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public BackupCopies? Objects { get; init; }
+
+    /// <summary>The state of Orleans' stream subscriptions. Only an incremental backup has it.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyList<StoredGrain>? Subscriptions { get; init; }
+
+    /// <summary>Returns the manifest that goes with the files which were made from the objects.</summary>
+    public BackupManifest WithoutObjects() => this with { Version = Tier is null ? CompleteVersion : TieredVersion, Objects = null };
 
     /// <summary>Creates a manifest.</summary>
     public static BackupManifest Of(Guid backupId, string clusterId, long zxid, DateTimeOffset takenAt, IReadOnlyList<PartitionCut> cuts) =>
@@ -66,6 +81,7 @@ internal sealed record BackupManifest(
     public static BackupManifest Read(ReadOnlySpan<byte> bytes) =>
         JsonSerializer.Deserialize(bytes, BackupJson.Default.BackupManifest) is { ClusterId.Length: > 0 } read
         && read.Topics.All(topic => topic is { Partitions.Count: > 0 } && topic.Partitions.All(partition => partition is not null))
+        && read.Objects?.IsValid != false
             ? read
             : throw new JsonException("Required properties are missing.");
 
@@ -90,4 +106,7 @@ internal sealed record BackupManifest(
     RespectNullableAnnotations = true
 )]
 [JsonSerializable(typeof(BackupManifest))]
+[JsonSerializable(typeof(BackupCopies))]
+[JsonSerializable(typeof(UploadOrder))]
+[JsonSerializable(typeof(UploadReply))]
 internal sealed partial class BackupJson : JsonSerializerContext;

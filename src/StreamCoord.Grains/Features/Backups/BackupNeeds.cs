@@ -7,9 +7,17 @@ namespace StreamCoord.Grains.Backups;
 [GenerateSerializer, Immutable, Alias("StreamCoord.BackupNeeds")]
 internal sealed record BackupNeeds([property: Id(0)] TopicId[] Topics, [property: Id(1)] int Partition, [property: Id(2)] Offset From)
 {
+    /// <summary>If set, all that is needed, because partitions are copied side by side.</summary>
+    [Id(3)]
+    public (TopicId TopicId, int Partition, Offset From)[]? Partitions { get; init; }
+
     /// <summary>Returns a function that finds the first offset that is needed of a partition, or null.</summary>
     public Func<TopicId, int, Offset?> ToLookup()
     {
+        if (Partitions?.ToDictionary(each => (each.TopicId, each.Partition), each => (Offset?)each.From) is { } needed)
+        {
+            return (topicId, partition) => needed.GetValueOrDefault((topicId, partition));
+        }
         HashSet<TopicId> topics = [.. Topics];
         return (topicId, partition) =>
             !topics.Contains(topicId) ? null

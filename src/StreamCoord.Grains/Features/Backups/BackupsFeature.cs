@@ -34,6 +34,8 @@ internal sealed class BackupsFeature : IFeature
         {
             long restoredZxid = restored?.Zxid ?? 0;
             services.AddSingleton(provider => ActivatorUtilities.CreateInstance<BackupTarget>(provider, settings, restoredZxid));
+            services.AddSingleton(settings).AddSingleton<TargetObjects>().AddSingleton<LeaderUploads>().AddSingleton<TableFileUpload>();
+            services.AddSingleton<IncrementalBackups>();
             services.AddReportingParticipant<ScheduledBackups>();
         }
         if (restored is not null)

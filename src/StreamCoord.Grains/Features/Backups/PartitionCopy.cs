@@ -1,9 +1,7 @@
-using StreamCoord.Backups;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Log;
-using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Grains.Backups;
@@ -13,13 +11,11 @@ namespace StreamCoord.Grains.Backups;
 /// stops after the backup's zxid. Used once, by one caller, which owns the segment buffer.
 /// </summary>
 internal sealed class PartitionCopy(
-    IPartitionGrain partition,
     PartitionCut cut,
     Zxid zxid,
     MemoryStream segment,
-    BackupFiles files,
-    TimeProvider time,
-    UploadedPart? uploaded = null
+    Func<string, ArraySegment<byte>, Task> write,
+    UploadedPart? uploaded
 )
 {
     private const int SegmentBytesMax = 16 * 1024 * 1024;
@@ -27,16 +23,10 @@ internal sealed class PartitionCopy(
     /// <summary>The same limit as for the log's own segments.</summary>
     private const long OffsetSpanMax = int.MaxValue;
 
-    // The partition's leader may change while it is copied.
-    private readonly ReadRetries _retries = new(
-        error => error is not (ErrorCode.CorruptMessage or ErrorCode.UnknownTopicOrPartition),
-        new Retry(time, TimeSpan.FromSeconds(60), PauseMs: 200)
-    );
-
     private readonly string _directory = LogLayout.DirectoryOf(cut.TopicId, cut.Partition.Partition);
     private Offset _base = Offset.None;
     private Offset _start = cut.Start;
-    private Offset _next = uploaded?.End ?? cut.Start;
+    private Offset _next = new(uploaded?.End ?? cut.Start.Value);
     private Offset _gapsBelow = Offset.Zero;
     private LeaderEpoch _epoch = cut.Epoch;
     private bool _isComplete;
@@ -47,41 +37,45 @@ internal sealed class PartitionCopy(
     /// <summary>True if records were deleted before they could be copied.</summary>
     public bool HasMissedRecords => _start > cut.Start;
 
-    /// <summary>Copies the partition.</summary>
-    /// <exception cref="BackupFailedException">The partition could not be read.</exception>
-    public async Task RunAsync(CancellationToken cancellationToken)
+    /// <summary>Whether a batch of the znode log belongs to a transaction after the backup's.</summary>
+    public static bool IsAfter(Zxid zxid, ReadOnlySpan<byte> batch)
+    {
+        using var records = new RecordReader(batch);
+        return records.MoveNext(out RecordView first) && TreeRecords.ZxidOf(first.Key.Span, first.Value.Span) is { } found && found > zxid;
+    }
+
+    /// <summary>Copies the partition from a source that reads it from an offset on.</summary>
+    public async Task RunAsync(Func<Offset, IAsyncEnumerable<LogChunk>> read)
     {
         if (uploaded is not null)
         {
-            await files.WriteAsync($"{_directory}/{LogLayout.SnapshotName(uploaded.End)}", uploaded.Producers, cancellationToken);
+            await write($"{_directory}/{LogLayout.SnapshotName(_next)}", uploaded.Producers);
         }
         if (_next < cut.End)
         {
-            await CopyBatchesAsync(cancellationToken);
+            await CopyBatchesAsync(read(_next));
         }
-        await FinishSegmentAsync(cancellationToken);
+        await FinishSegmentAsync();
         if (_next < cut.End && cut.TopicId != TreePartition.TopicId)
         {
             // A read skips batches without records if others follow. The restored log must still end at the backup point.
             byte[] filler = MirrorBatches.Filler(cut.End + -1, 1);
             BatchPatch.SetLeaderEpoch(filler, _epoch);
             Take(filler, out _);
-            await FinishSegmentAsync(cancellationToken);
+            await FinishSegmentAsync();
         }
         if (cut.End > Offset.Zero)
         {
-            await files.WriteAsync(
+            await write(
                 $"{_directory}/{LogLayout.StateFileName}",
-                LogLayout.StateOf(_start, Offset.Max(_start, uploaded?.End ?? _start), _gapsBelow),
-                cancellationToken
+                LogLayout.StateOf(_start, Offset.Max(_start, new(uploaded?.End ?? 0)), _gapsBelow)
             );
         }
     }
 
-    private async Task CopyBatchesAsync(CancellationToken cancellationToken)
+    private async Task CopyBatchesAsync(IAsyncEnumerable<LogChunk> chunks)
     {
-        var log = new InternalLog(partition, (_, reason, _) => Unreadable(reason)) { Rules = new() { Retries = _retries } };
-        await foreach (LogChunk chunk in log.ReadAsync(_next, cut.End, cancellationToken))
+        await foreach (LogChunk chunk in chunks)
         {
             if (chunk.IsReset)
             {
@@ -97,14 +91,12 @@ internal sealed class PartitionCopy(
                 }
                 if (isFull)
                 {
-                    await FinishSegmentAsync(cancellationToken);
+                    await FinishSegmentAsync();
                 }
             }
             Advanced?.Invoke(_next);
         }
     }
-
-    private BackupFailedException Unreadable(string reason) => new($"{cut.Partition} could not be read at offset {_next}: {reason}");
 
     /// <summary>Copies batches until the segment is full. Returns the number of bytes consumed.</summary>
     private int Take(ReadOnlySpan<byte> bytes, out bool isFull)
@@ -114,10 +106,16 @@ internal sealed class PartitionCopy(
         var sequence = new BatchSequence(bytes);
         while (sequence.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch))
         {
-            if (header.BaseOffset >= cut.End || IsBehindThePoint(batch))
+            if (header.BaseOffset >= cut.End || (cut.TopicId == TreePartition.TopicId && IsAfter(zxid, batch)))
             {
                 _isComplete = true;
                 return taken;
+            }
+            if (header.NextOffset <= _next)
+            {
+                // An object may begin with records that were deleted since.
+                taken = sequence.ConsumedBytes;
+                continue;
             }
             isFull =
                 segment.Length > 0 && (segment.Length + header.SizeBytes > SegmentBytesMax || header.LastOffset - _base > OffsetSpanMax);
@@ -140,22 +138,12 @@ internal sealed class PartitionCopy(
         return taken;
     }
 
-    private bool IsBehindThePoint(ReadOnlySpan<byte> batch)
-    {
-        if (cut.TopicId != TreePartition.TopicId)
-        {
-            return false;
-        }
-        using var records = new RecordReader(batch);
-        return records.MoveNext(out RecordView first) && TreeRecords.ZxidOf(first.Key.Span, first.Value.Span) is { } found && found > zxid;
-    }
-
-    private async Task FinishSegmentAsync(CancellationToken cancellationToken)
+    private async Task FinishSegmentAsync()
     {
         if (segment.Length > 0)
         {
             var content = new ArraySegment<byte>(segment.GetBuffer(), 0, (int)segment.Length);
-            await files.WriteAsync($"{_directory}/{LogLayout.SegmentName(_base)}", content, cancellationToken);
+            await write($"{_directory}/{LogLayout.SegmentName(_base)}", content);
             segment.SetLength(0);
         }
     }

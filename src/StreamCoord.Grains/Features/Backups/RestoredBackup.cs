@@ -1,5 +1,6 @@
 using System.Text.Json;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Log.Storage;
@@ -50,11 +51,13 @@ public sealed class RestoredBackup
     }
 
     /// <summary>
-    /// Adds every partition to the leadership table, with this silo as its only replica and last leader. Durable on completion.
+    /// Adds every partition to the leadership table, with this silo as its only replica and last leader, and stores the backup's
+    /// subscriptions. Durable on completion.
     /// </summary>
     public async Task EnterAsync(Database database, ReplicaId self)
     {
         await AddRowsAsync(_manifest, new LeadershipTable(database), self, TimeProvider.System.GetUtcNow());
+        await new StoredGrains(database).PutAsync(_manifest.Subscriptions ?? []);
         var disk = new PhysicalDisk();
         disk.Rename(_path, Path.Combine(Path.GetDirectoryName(_path)!, DoneName));
         disk.FlushDirectory(Path.GetDirectoryName(_path)!);
@@ -90,6 +93,13 @@ public sealed class RestoredBackup
         try
         {
             BackupManifest manifest = BackupManifest.Read(File.ReadAllBytes(path));
+            if (manifest.Objects is not null)
+            {
+                throw new DatabaseException(
+                    $"'{path}' is the manifest of an incremental backup, whose records are in other objects. "
+                        + "Empty the directory, and run 'streamcoord backups restore' on the backup's location."
+                );
+            }
             return manifest.Version <= BackupManifest.NewestVersion
                 ? manifest
                 : throw new DatabaseException(

@@ -51,7 +51,7 @@ internal sealed class TierBackups(
                 && manifest.End <= cut.End.Value
                 && (await catalog.ReadAsync(partition))?.Cuts == manifest.Cuts
                 && await FindProducersAsync(manifest, stop) is { } producers
-                ? new UploadedPart(owner, new(manifest.End), producers)
+                ? new UploadedPart(owner, manifest.End, producers)
                 : null;
         }
     }
@@ -89,4 +89,4 @@ internal sealed class TierBackups(
 }
 
 /// <summary>The records of a partition that a backup leaves in a cluster's folder of the tier, and the producer state after them.</summary>
-internal sealed record UploadedPart(string Owner, Offset End, byte[] Producers);
+internal sealed record UploadedPart(string Owner, long End, byte[] Producers);

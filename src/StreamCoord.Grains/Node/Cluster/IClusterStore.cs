@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Recovery;
 using StreamCoord.Replication;
 
@@ -35,6 +36,9 @@ internal interface IClusterStore
 
     /// <summary>Returns the key that signs login cookies. The first caller creates it.</summary>
     Task<byte[]> AgreeOnLoginSecretAsync();
+
+    /// <summary>Lists the state that Orleans keeps here, which is that of its stream subscriptions.</summary>
+    Task<IReadOnlyList<StoredGrain>> ListGrainsAsync();
 
     /// <summary>Makes Orleans keep grain state here, and membership if the store is shared.</summary>
     void AddProviders(ISiloBuilder silo);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Storage;
 using StreamCoord.Replication;
@@ -33,6 +34,8 @@ internal sealed class SqlClusterStore(Database database) : IClusterStore
         );
 
     public Task<byte[]> AgreeOnLoginSecretAsync() => LoginSecret.AgreeAsync(database);
+
+    public Task<IReadOnlyList<StoredGrain>> ListGrainsAsync() => new StoredGrains(database).ListAsync();
 
     public void AddProviders(ISiloBuilder silo) => (IsShared ? silo.UseSharedMembership(database) : silo).AddStreamCoordStorage(database);
 }

@@ -1,6 +1,4 @@
 using System.Data.Common;
-using System.Text;
-using Orleans.Storage;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Storage;
@@ -14,17 +12,6 @@ namespace StreamCoord.Grains.QuorumStore;
 /// </summary>
 internal sealed class DatabaseMove(Database database, string clusterId)
 {
-    private const string SelectGrains =
-        "SELECT GrainTypeString, GrainIdExtensionString, PayloadBinary FROM OrleansStorage "
-        + "WHERE GrainIdExtensionString IS NOT NULL AND PayloadBinary IS NOT NULL";
-
-    private const string InsertGrain = """
-        INSERT INTO OrleansStorage
-            (GrainIdHash, GrainIdN0, GrainIdN1, GrainTypeHash, GrainTypeString, GrainIdExtensionString, ServiceId, PayloadBinary,
-            ModifiedOn, Version)
-        VALUES (@keyHash, 0, 0, @nameHash, @name, @key, 'streamcoord', @payload, CURRENT_TIMESTAMP, 1)
-        """;
-
     private const string Unfence = "ALTER TABLE partition_leadership DROP CONSTRAINT IF EXISTS moved_to_quorum; ";
 
     // The constraint also stops a running silo that had lost its connection, and with it its lock.
@@ -66,9 +53,7 @@ internal sealed class DatabaseMove(Database database, string clusterId)
     public async Task<StoreState> ExportAsync()
     {
         var store = new SqlClusterStore(database);
-        IReadOnlyList<StoredGrain> grains = await database.RunAsync(connection =>
-            connection.QueryAsync(SelectGrains, row => new StoredGrain(row.GetString(0), row.GetString(1), row.GetFieldValue<byte[]>(2)))
-        );
+        IReadOnlyList<StoredGrain> grains = await store.ListGrainsAsync();
         if (grains.Any(grain => grain.StateName == "topic"))
         {
             throw new DatabaseException(
@@ -114,7 +99,7 @@ internal sealed class DatabaseMove(Database database, string clusterId)
             }
             foreach (StoredGrain grain in QuorumGrainStorage.All(state))
             {
-                await InsertAsync(connection, grain);
+                await StoredGrains.InsertAsync(connection, grain);
             }
             // Recorded as a recovery, after which silos accept a database that they have not used before.
             await RecoveryTable.WriteAsync(connection, clusterId, identity, LeadershipRows.All(state), OutcomeOf(storeId));
@@ -126,20 +111,6 @@ internal sealed class DatabaseMove(Database database, string clusterId)
 
     private static async Task<string?> LockClusterAsync(DbConnection connection) =>
         (await connection.QueryAsync("LOCK TABLE cluster; SELECT cluster_id FROM cluster", row => row.GetString(0))).SingleOrDefault();
-
-    // Orleans' ADO.NET provider finds a row by these hashes. It hashes a string key's bytes in reverse order.
-    private static Task<int> InsertAsync(DbConnection connection, StoredGrain grain)
-    {
-        var hasher = new OrleansDefaultHasher();
-        return connection.ExecuteAsync(
-            InsertGrain,
-            ("keyHash", hasher.Hash([.. Encoding.UTF8.GetBytes(grain.Key).Reverse()])),
-            ("nameHash", hasher.Hash(Encoding.UTF8.GetBytes(grain.StateName))),
-            ("name", grain.StateName),
-            ("key", grain.Key),
-            ("payload", grain.Payload)
-        );
-    }
 
     private async Task<bool> IsImportedAsync(DbConnection connection, Guid storeId)
     {

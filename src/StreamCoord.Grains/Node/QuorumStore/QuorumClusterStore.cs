@@ -76,6 +76,8 @@ internal sealed class QuorumClusterStore(QuorumMember quorum) : IClusterStore
         return Convert.FromBase64String(quorum.Committed.State.Find(Secrets, LoginKey)!.Value);
     }
 
+    public async Task<IReadOnlyList<StoredGrain>> ListGrainsAsync() => [.. QuorumGrainStorage.All(await quorum.ReadAsync())];
+
     public void AddProviders(ISiloBuilder silo)
     {
         silo.Services.AddSingleton<IMembershipTable>(Membership);

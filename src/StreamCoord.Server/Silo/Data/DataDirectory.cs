@@ -49,7 +49,7 @@ internal sealed class DataDirectory : IDisposable
     ];
 
     /// <summary>Additional entries allowed when a backup was unpacked into the directory.</summary>
-    private static readonly HashSet<string> RestoredNames = [RestoredBackup.FileName, LogLayout.Root];
+    private static readonly HashSet<string> RestoredNames = [RestoredBackup.FileName, LogLayout.Root, BackupCopies.FilesRoot];
 
     private readonly DirectoryLock _lock;
 

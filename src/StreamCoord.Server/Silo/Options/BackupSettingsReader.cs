@@ -18,6 +18,8 @@ internal static class BackupSettingsReader
         string? schedule = settings.Text(ScheduleKey, accepted: "a cron expression");
         string? target = ReadTarget(settings);
         int keep = settings.Number("Backup:Keep", 7, 0, 100_000);
+        bool isIncremental = settings.Flag("Backup:Incremental", false);
+        int keepDays = settings.Number("Backup:KeepDays", 7, 0, 1_000);
         // They are valid options without a target too, because the tool reads the same file.
         _ = (S3Settings.Read(settings), AzureSettings.Read(settings));
         if (schedule is null)
@@ -40,6 +42,8 @@ internal static class BackupSettingsReader
                 settings
             ),
             Keep = keep,
+            IsIncremental = isIncremental,
+            KeepDays = keepDays,
             Location = location,
         };
     }

@@ -14,14 +14,18 @@ namespace StreamCoord.Grains.Backups;
 /// </summary>
 internal sealed partial class BackupReader(IBackupStore store, string name)
 {
-    /// <summary>Above the size of a segment, and of the manifest of a million partitions. A larger file is a single batch.</summary>
+    /// <summary>Above the size of a segment. A larger file is a single batch.</summary>
     private const int FileBytesMax = 64 * 1024 * 1024;
+
+    /// <summary>That of an incremental backup has about 10 kB for each busy partition.</summary>
+    private const int ManifestBytesMax = 1024 * 1024 * 1024;
     private const int ChunkBytes = 1024 * 1024;
 
     private readonly HashSet<string> _stateFiles = [];
     private byte[] _buffer = new byte[ChunkBytes];
     private BackupChecksum _checksum;
     private string? _damage;
+    private bool _wantsOnlyManifest;
 
     /// <summary>Receives the bytes read so far and the archive's size.</summary>
     public Action<long, long> Progress { get; init; } = (_, _) => { };
@@ -31,6 +35,12 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
 
     /// <summary>Like <see cref="Extract"/>. Reading pauses, and the content stays valid, until the task completes.</summary>
     public Func<string, ReadOnlyMemory<byte>, Task> ExtractAsync { get; init; } = (_, _) => Task.CompletedTask;
+
+    /// <summary>Selects the topics whose objects are read, by name. An archive that has its records passes on all.</summary>
+    public Func<string, bool> WantsTopic { get; init; } = _ => true;
+
+    /// <summary>If set, receives the relative path and each part of the files of an incremental backup's tables, in order.</summary>
+    public Action<string, ReadOnlyMemory<byte>>? ExtractPart { get; init; }
 
     [GeneratedRegex($@"^{LogLayout.Root}/[A-Za-z0-9_-]+/[0-9]+/([0-9]+\.(log|snapshot)|(?<state>{LogLayout.StateFileName}))\z")]
     private static partial Regex LogFile { get; }
@@ -49,10 +59,40 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
         }
     }
 
-    /// <summary>Reads the whole archive.</summary>
+    /// <summary>Returns the manifest of an incremental backup, without reading its objects. Null for any other archive.</summary>
+    /// <exception cref="InvalidDataException">It is damaged.</exception>
+    /// <exception cref="IOException">The store failed, or the archive has a newer format.</exception>
+    public async Task<BackupManifest?> FindIncrementalAsync(CancellationToken stop)
+    {
+        _wantsOnlyManifest = true;
+        BackupContents? contents = await ReadArchiveAsync(stop);
+        return contents?.Damage is { } damage ? throw new InvalidDataException(damage) : contents?.Incremental;
+    }
+
+    /// <summary>Reads the whole archive. The objects of an incremental backup are passed on as the files that an archive has.</summary>
     /// <exception cref="InvalidDataException">It is not a complete backup.</exception>
     /// <exception cref="IOException">The store failed, or the archive has a newer format.</exception>
     public async Task<BackupContents> ReadAsync(CancellationToken stop)
+    {
+        BackupContents contents = (await ReadArchiveAsync(stop))!;
+        if (contents.Incremental is not { } backup)
+        {
+            return contents;
+        }
+        using var objects = new ObjectReader(store, backup, WantsTopic, Progress);
+        await objects.ReadAsync(
+            (file, content) =>
+            {
+                TakeLogFile(file, content, isState: false);
+                return ExtractAsync(file, content);
+            },
+            ExtractPart,
+            stop
+        );
+        return contents with { Manifest = backup.WithoutObjects().ToBytes(), Damage = objects.Damage ?? _damage };
+    }
+
+    private async Task<BackupContents?> ReadArchiveAsync(CancellationToken stop)
     {
         var pipe = new Pipe(new PipeOptions(pauseWriterThreshold: 4 * ChunkBytes, resumeWriterThreshold: 2 * ChunkBytes));
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
@@ -123,7 +163,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
         }
     }
 
-    private async Task<BackupContents> ReadFilesAsync(PipeReader archive, CancellationToken stop)
+    private async Task<BackupContents?> ReadFilesAsync(PipeReader archive, CancellationToken stop)
     {
         await using var reader = new TarReader(archive.AsStream(leaveOpen: true));
         BackupContents? contents = null;
@@ -139,6 +179,10 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
             )
             {
                 throw new InvalidDataException($"It has the unexpected entry '{entry.Name}'.");
+            }
+            if (log.Success && _wantsOnlyManifest)
+            {
+                return null;
             }
             ReadOnlyMemory<byte> content = await ReadContentAsync(entry, stop);
             _checksum = _checksum.Add(entry.Name, content.Span);
@@ -164,7 +208,10 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
         {
             if (filled == _buffer.Length)
             {
-                if (entry.Length > FileBytesMax && !(BatchHeader.TryRead(_buffer, out BatchHeader only) && only.SizeBytes == entry.Length))
+                if (
+                    entry.Length > (entry.Name == BackupManifest.FileName ? ManifestBytesMax : FileBytesMax)
+                    && !(BatchHeader.TryRead(_buffer, out BatchHeader only) && only.SizeBytes == entry.Length)
+                )
                 {
                     throw new InvalidDataException($"'{entry.Name}' declares {entry.Length} bytes, more than a backup's file has.");
                 }
@@ -215,8 +262,20 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
                     + "Use the newer build that took the backup."
             );
         }
-        string? damage = _damage ?? (isAltered ? "Its files do not match its checksum." : FindMissing(manifest));
-        return new BackupContents(content, manifest.Topics.Sum(topic => topic.Partitions.Count), damage, manifest.Tier is not null);
+        if (manifest.Objects is not null && isAltered)
+        {
+            throw new InvalidDataException("Its manifest does not match its checksum.");
+        }
+        string? damage = _damage
+            ?? (
+                isAltered ? "Its files do not match its checksum."
+                : manifest.Objects is null ? FindMissing(manifest)
+                : null
+            );
+        return new BackupContents(content, manifest.Topics.Sum(topic => topic.Partitions.Count), damage, manifest.Tier is not null)
+        {
+            Incremental = manifest.Objects is null ? null : manifest,
+        };
     }
 
     // The state file is the last file of each partition that has ever had records.

@@ -14,6 +14,7 @@ internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool
 {
     private readonly HashSet<TierEntry> _intact = [];
     private readonly HashSet<TableFile> _intactTables = [];
+    private readonly ObjectVerifier _objects = new(store, isQuick);
 
     /// <summary>Returns why an archive would not restore everything, or null.</summary>
     /// <exception cref="IOException">A store failed, or is not the archive's tier. Nothing is known about its state.</exception>
@@ -25,13 +26,19 @@ internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool
         BackupContents contents;
         try
         {
-            contents = await new BackupReader(store, name) { Progress = progress, Extract = extract + tables.Take }.ReadAsync(stop);
+            contents = await new BackupReader(store, name)
+            {
+                Progress = progress,
+                Extract = extract + tables.Take,
+                WantsTopic = TopicName.IsInternal,
+            }.ReadAsync(stop);
         }
         catch (InvalidDataException problem)
         {
             return problem.Message;
         }
-        if (contents.Damage is { } damage)
+        string? lost = contents.Incremental is { } listed ? await _objects.FindProblemAsync(name, listed, progress, stop) : null;
+        if ((lost ?? contents.Damage) is { } damage)
         {
             return damage;
         }

@@ -32,6 +32,9 @@ internal sealed record BackupProgress(
     /// <summary>The newest archive of a target that was then found without it and without a claim, as if its mount were missing.</summary>
     public VanishedBackup? Vanished { get; init; }
 
+    /// <summary>Null unless the series has had incremental backups.</summary>
+    public IncrementalProgress? Incremental { get; init; }
+
     /// <summary>Begins a series of archives that no other cluster has.</summary>
     public static BackupProgress NewSeries(string clusterId) =>
         new() { Series = $"{clusterId}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}" };

@@ -1,3 +1,4 @@
+using System.Formats.Tar;
 using System.IO.Pipelines;
 using StreamCoord.Backups;
 using StreamCoord.Grains.Encryption;
@@ -31,9 +32,14 @@ internal sealed class BackupRun(
 
     private readonly IBackupStore _store = keys is null ? settings.Target : new EncryptedStore(settings.Target, keys);
     private BackupProgress _progress = progress;
+    private IncrementalRun? _incremental;
+    private string? _gap;
 
     /// <summary>Whether the cluster was restored from a backup.</summary>
     public bool IsRestored { get; init; }
+
+    /// <summary>Null in a host that writes only archives.</summary>
+    public IncrementalBackups? Incremental { get; init; }
 
     private string Series => _progress.Series ?? clusterId;
 
@@ -41,11 +47,15 @@ internal sealed class BackupRun(
     public async Task<string?> RunAsync(CancellationToken stop)
     {
         // A former controller fails here, before it can abort its successor's upload.
-        await save(_progress);
+        await SaveAsync(_progress);
         _progress = _progress with { Undeleted = null };
         try
         {
             await ChooseSeriesAsync(stop);
+            _incremental =
+                Incremental is not null && (settings.IsIncremental || _progress.Incremental is not null)
+                    ? new(Incremental, _store, Series, () => SaveAsync(_progress)) { Progress = _progress.Incremental ?? new() }
+                    : null;
             bool isTargetKnown = await ClaimAsync(stop);
             await NoteVanishedAsync(isTargetKnown, stop);
             await SettlePendingAsync(isTargetKnown, stop);
@@ -58,20 +68,27 @@ internal sealed class BackupRun(
             {
                 await VerifyAsync(newest, stored.Find(backup => backup.Name != newest), stop);
             }
-            StoredBackup[] old = settings.Keep == 0 ? [] : [.. stored.Skip(settings.Keep)];
+            StoredBackup[] old =
+                _incremental is not null ? await _incremental.ExpireAsync(stored, stop)
+                : settings.Keep == 0 ? []
+                : [.. stored.Skip(settings.Keep)];
             await (old is [] ? Task.CompletedTask : RequireKeysAsync([stored[0], .. old], stop));
             await (name is null && old is [] ? Task.CompletedTask : DeleteOldAsync(old, stop));
+            string? unswept = _incremental is null ? null : await _incremental.SweepAsync(() => ListOwnAsync(stop), stop);
+            _progress = _progress with { Undeleted = _progress.Undeleted ?? unswept };
             await (tiered?.Pins.MarkMissingAsync(stored.Select(backup => backup.Name).ToHashSet()) ?? Task.CompletedTask);
-            await save(_progress with { Error = null });
+            await SaveAsync(_progress with { Error = null });
             return name;
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)
         {
-            await save(_progress with { Error = failure.Message.ReplaceLineEndings(" ") })
+            await SaveAsync(_progress with { Error = failure.Message.ReplaceLineEndings(" ") })
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             throw;
         }
     }
+
+    private Task SaveAsync(BackupProgress next) => save(_incremental is null ? next : next with { Incremental = _incremental.Progress });
 
     // A restored cluster may be given the original's id, and the archives of an older version have no claim that protects them.
     private async Task ChooseSeriesAsync(CancellationToken stop)
@@ -82,7 +99,7 @@ internal sealed class BackupRun(
             && (IsRestored || !await claim.IsForeignAsync(BackupProgress.ClaimsOf(Series)))
         )
         {
-            await save(_progress = BackupProgress.NewSeries(clusterId));
+            await SaveAsync(_progress = BackupProgress.NewSeries(clusterId));
         }
     }
 
@@ -106,6 +123,10 @@ internal sealed class BackupRun(
             await _store.AbortAsync(pending, stop);
             StoredBackup? completed = (await ListOwnAsync(stop)).Find(backup => backup.Name == pending);
             _progress = _progress with { Pending = null, LastSuccess = completed?.TakenAt ?? _progress.LastSuccess };
+            if (completed is not null)
+            {
+                _incremental?.NoteCompleted(completed);
+            }
             // A target without this cluster's claim may be the directory beneath a missing mount.
             await (completed is null && isTargetKnown ? TryDeleteAsync(pending, stop) : Task.CompletedTask);
         }
@@ -124,7 +145,7 @@ internal sealed class BackupRun(
     {
         (string? gap, bool isLoss) = tiered is null ? (null, false) : await tiered.CheckAsync(stop);
         // An older archive may be the last copy of what the tier has lost.
-        _progress = _progress with { Gap = isLoss ? $"{gap} No older backup was deleted." : gap };
+        _progress = _progress with { Gap = isLoss ? $"{gap} No older backup was deleted." : gap ?? _gap };
         int refusals = 0;
         foreach (StoredBackup backup in isLoss ? [] : Enumerable.Reverse(old).TakeWhile(_ => refusals < RefusalsMax))
         {
@@ -136,7 +157,7 @@ internal sealed class BackupRun(
     // archive is still there. That must not stop later backups, because an immutable target refuses every deletion.
     private async Task<bool> TryDeleteAsync(string name, CancellationToken stop)
     {
-        await save(_progress = _progress with { Deleting = name });
+        await SaveAsync(_progress = _progress with { Deleting = name });
         try
         {
             await _store.DeleteAsync(name, stop);
@@ -151,21 +172,75 @@ internal sealed class BackupRun(
             }
         }
         await (tiered?.Pins.ReleaseAsync([name]) ?? Task.CompletedTask);
+        _incremental?.NoteDeleted(name);
         _progress = _progress with { Deleting = null };
         return true;
     }
 
     private async Task<string> TakeAsync(CancellationToken stop)
     {
-        StoredBackup? newest = (await ListOwnAsync(stop)).FirstOrDefault();
-        string name = new StoredBackup(Series, (newest?.Number ?? 0) + 1, time.GetUtcNow()).Name;
-        await save(_progress = _progress with { Pending = name });
-        BackupReply reply = await (tiered?.BeginAsync(name) ?? backups.BeginAsync());
-        IBackup backup = reply.Backup ?? throw new BackupFailedException(reply.Message!);
+        List<StoredBackup> listed = await ListOwnAsync(stop);
+        long number = _incremental?.NumberAfter(listed) ?? (listed.FirstOrDefault()?.Number ?? 0) + 1;
+        IncrementalUpload? upload = _incremental is { IsOn: true } ? await _incremental.BeginAsync(listed, stop) : null;
+        while (true)
+        {
+            // Each instant gets a new name, because a restore selects by the time in it.
+            var taken = new StoredBackup(Series, number, time.GetUtcNow());
+            await SaveAsync(_progress = _progress with { Pending = taken.Name });
+            BackupReply reply = await (tiered?.BeginAsync(taken.Name) ?? backups.BeginAsync());
+            IBackup backup = reply.Backup ?? throw new BackupFailedException(reply.Message!);
+            if (upload is null)
+            {
+                long expectedBytes = Math.Max(backup.ExpectedBytes, listed.FirstOrDefault()?.SizeBytes ?? 0);
+                await StoreAsync(taken.Name, (output, ended) => WriteAsync(backup, output, ended), expectedBytes, stop);
+            }
+            else if (!await TryStoreManifestAsync(taken.Name, upload, (Backup)backup, stop))
+            {
+                await (tiered?.Pins.ReleaseAsync([taken.Name]) ?? Task.CompletedTask);
+                continue;
+            }
+            _incremental?.NoteCompleted(taken);
+            _progress = _progress with { LastSuccess = time.GetUtcNow(), Pending = null };
+            return taken.Name;
+        }
+
+        static async Task WriteAsync(IBackup backup, Stream output, CancellationToken ended)
+        {
+            await using (backup)
+            {
+                await backup.WriteAsync(output, ended);
+            }
+        }
+    }
+
+    private async Task<bool> TryStoreManifestAsync(string name, IncrementalUpload upload, Backup instant, CancellationToken stop)
+    {
+        BackupManifest? manifest;
+        await using (instant)
+        {
+            manifest = await upload.TryTakeAsync(instant, stop);
+        }
+        if (manifest?.ToBytes() is not { } json)
+        {
+            return false;
+        }
+        await StoreAsync(name, WriteAsync, json.Length, stop);
+        upload.Complete();
+        _gap = upload.Gap;
+        return true;
+
+        async Task WriteAsync(Stream output, CancellationToken ended)
+        {
+            await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
+            await new BackupFiles(archive, manifest.TakenAt).WriteAsync(BackupManifest.FileName, json, ended);
+        }
+    }
+
+    private async Task StoreAsync(string name, Func<Stream, CancellationToken, Task> write, long expectedBytes, CancellationToken stop)
+    {
         var pipe = new Pipe();
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        long expectedBytes = Math.Max(backup.ExpectedBytes, newest?.SizeBytes ?? 0);
-        Task producing = ProduceAsync(backup, pipe.Writer, ended.Token);
+        Task producing = ProduceAsync(write, pipe.Writer, ended.Token);
         try
         {
             await _store.WriteAsync(name, pipe.Reader.AsStream(), expectedBytes, stop);
@@ -184,8 +259,6 @@ internal sealed class BackupRun(
             await pipe.Reader.CompleteAsync();
             await producing;
         }
-        _progress = _progress with { LastSuccess = time.GetUtcNow(), Pending = null };
-        return name;
     }
 
     // An archive that cannot be read may be intact. It stays, and the schedule continues, but nothing is deleted.
@@ -194,7 +267,8 @@ internal sealed class BackupRun(
         string? problem;
         try
         {
-            problem = await new BackupReader(_store, name).FindProblemAsync(stop);
+            // The leaders have read the objects back.
+            problem = await new BackupReader(_store, name) { WantsTopic = _ => false }.FindProblemAsync(stop);
         }
         catch (IOException failure)
         {
@@ -203,6 +277,7 @@ internal sealed class BackupRun(
         if (problem is not null)
         {
             _progress = _progress with { LastSuccess = previous?.TakenAt, Pending = name };
+            _incremental?.NoteDamaged(_progress.Verified);
             string outcome = await TryDeleteAsync(name, stop) ? "has been deleted" : "could not be deleted";
             throw new BackupFailedException($"{name} was damaged when it was read back, and {outcome}. Check the target. {problem}");
         }
@@ -210,16 +285,13 @@ internal sealed class BackupRun(
     }
 
     // Passes failures to the reader.
-    private async Task ProduceAsync(IBackup backup, PipeWriter writer, CancellationToken stop)
+    private async Task ProduceAsync(Func<Stream, CancellationToken, Task> write, PipeWriter writer, CancellationToken stop)
     {
         try
         {
-            await using (backup)
-            {
-                await backup.WriteAsync(writer.AsStream(leaveOpen: true), stop);
-            }
+            await write(writer.AsStream(leaveOpen: true), stop);
             // Only the current controller may complete an archive.
-            await save(_progress);
+            await SaveAsync(_progress);
             await writer.CompleteAsync();
         }
         catch (Exception failure)

@@ -16,6 +16,7 @@ internal sealed partial class ScheduledBackups(
     BackupTarget target,
     ClaimLedger ledger,
     Backups backups,
+    IncrementalBackups incremental,
     Controller controller,
     Readiness readiness,
     TimeProvider time,
@@ -43,6 +44,11 @@ internal sealed partial class ScheduledBackups(
         HasNames = true,
     };
 
+    private static readonly ProblemKind Damaged = new("backup-damaged", SubjectKinds.Cluster, "Some older backups lack records.")
+    {
+        HasNames = true,
+    };
+
     private Meter? _meter;
 
     // Whether this process has renewed the claim. From then on, an earlier copy of the cluster knows that it is one.
@@ -52,9 +58,17 @@ internal sealed partial class ScheduledBackups(
     private long _ranAt;
 
     public IEnumerable<ClusterProblem> Problems =>
-        Failing.OfEach("", [Problem], ListCommand).Concat(Kept.OfEach("", [Undeleted], ListCommand));
+        Failing
+            .OfEach("", [Problem], ListCommand)
+            .Concat(Kept.OfEach("", [Undeleted], ListCommand))
+            .Concat(Damaged.OfEach("", [Lost], $"backups verify {target.Settings.Location} --all"));
 
     private string ListCommand => $"backups list {target.Settings.Location}";
+
+    private string? Lost =>
+        Progress?.Incremental?.Lost is { } lost
+            ? $"{lost.Message} Later backups do not. Check the target and its lifecycle rules. This problem ends when those backups expire."
+            : null;
 
     private string? Undeleted =>
         Progress?.Undeleted is { } reason
@@ -110,6 +124,7 @@ internal sealed partial class ScheduledBackups(
             var run = new BackupRun(target.Settings, backups, target.ClusterId, progress, save, Time, target.Claim, tiered, keys)
             {
                 IsRestored = target.IsRestored,
+                Incremental = incremental,
             };
             if (await run.RunAsync(stopping) is { } name)
             {

@@ -1,0 +1,87 @@
+using StreamCoord.Grains.Backups;
+using StreamCoord.Grains.Tiering;
+using StreamCoord.Log.Tiering;
+
+namespace StreamCoord.Cli.Backups;
+
+/// <summary>Keeps the schedule from deleting an incremental backup while it is read. See <see cref="RestoreHolds"/>. Used once.</summary>
+internal sealed class RestoreHold(Invocation call, IObjectStore store, string name)
+{
+    private static readonly TimeSpan ReleaseLimit = TimeSpan.FromSeconds(5);
+
+    private string? _key;
+
+    public async Task RunAsync(Func<Task> read)
+    {
+        if (StoredBackup.TryParse(name, 0) is not { } backup || !await HasObjectsAsync(backup))
+        {
+            await read();
+            return;
+        }
+        if (await TryRenewAsync(backup, call.Stop) is { } failure)
+        {
+            call.Terminal.Note($"If the cluster still runs, its schedule may delete {name} while it is read. {failure}");
+        }
+        using var ended = new CancellationTokenSource();
+        Task renewing = RenewAsync(backup, ended.Token);
+        try
+        {
+            await read();
+        }
+        finally
+        {
+            await ended.CancelAsync();
+            await renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await ReleaseAsync(_key);
+        }
+    }
+
+    private async Task<bool> HasObjectsAsync(StoredBackup backup)
+    {
+        try
+        {
+            await store.GetAsync(TierSetup.MarkerOf(BackupCopies.FolderOf(backup.ClusterId)), 0, new byte[1], call.Stop);
+            return true;
+        }
+        catch (IOException)
+        {
+            // If the store has failed, the restore reports that.
+            return false;
+        }
+    }
+
+    private async Task RenewAsync(StoredBackup backup, CancellationToken ended)
+    {
+        using var timer = new PeriodicTimer(RestoreHolds.RenewalInterval, call.Terminal.Time);
+        while (await timer.WaitForNextTickAsync(ended))
+        {
+            await TryRenewAsync(backup, ended);
+        }
+    }
+
+    // Returns the failure, or null. Restoring needs no right to write.
+    private async Task<string?> TryRenewAsync(StoredBackup backup, CancellationToken stop)
+    {
+        (string key, string? replaced) = (RestoreHolds.NewKey(backup), _key);
+        try
+        {
+            await store.PutAsync(key, "A restore is reading this backup.\n"u8.ToArray(), stop);
+        }
+        catch (IOException failure)
+        {
+            return failure.Message;
+        }
+        _key = key;
+        await ReleaseAsync(replaced);
+        return null;
+    }
+
+    // A hold that stays ends by itself.
+    private async Task ReleaseAsync(string? key)
+    {
+        using var limit = new CancellationTokenSource(ReleaseLimit, call.Terminal.Time);
+        await (key is null ? Task.CompletedTask : store.DeleteAsync(key, limit.Token)).ConfigureAwait(
+            ConfigureAwaitOptions.SuppressThrowing
+        );
+    }
+}

@@ -1,0 +1,336 @@
+using System.Formats.Tar;
+using System.Text.Json;
+using System.Text.RegularExpressions;
+using Azure.Storage.Blobs;
+using Microsoft.Extensions.DependencyInjection;
+using Orleans.Runtime;
+using Orleans.Storage;
+using StreamCoord.Cli.Tests.Mirrors;
+using StreamCoord.Cli.Tests.Tables;
+using StreamCoord.Cli.Tests.Tiering;
+using StreamCoord.Server;
+using StreamCoord.TestSupport;
+using StreamCoord.TestSupport.Backups;
+
+namespace StreamCoord.Cli.Tests.Restores;
+
+/// <summary>Follows docs/operating/incremental-backups.md with real silos and the tool. Each backup is a day after the last.</summary>
+public sealed class IncrementalBackupTests : IDisposable
+{
+    private static readonly string Large = new('x', 300_000);
+
+    private readonly TemporaryDirectory _files = new();
+    private readonly SettableClock _clock = new(TimeProvider.System);
+    private readonly Dictionary<string, string> _settings;
+    private int _number = 1;
+
+    public IncrementalBackupTests() =>
+        _settings = new()
+        {
+            ["Backup:Schedule"] = $"0 {(DateTime.UtcNow.Hour + 12) % 24} * * *",
+            ["Backup:Target"] = Target,
+            ["Backup:Incremental"] = "true",
+            ["Backup:Keep"] = "2",
+            ["Backup:KeepDays"] = "0",
+            ["Tables:FreshWaitMs"] = "120000",
+        };
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    private string Target => _files.Combine("target");
+
+    public void Dispose() => _files.Dispose();
+
+    [Fact]
+    public async Task ABackup_UploadsOnlyNewRecords_AndEachRestoresItsInstant()
+    {
+        var subscription = GrainId.Create("pubsubrendezvous", "znodes/changes");
+        await using Site site = await StartAsync();
+        await site.RunAsync("topics create orders");
+        await site.WriteAsync("orders", $"a{Large}");
+        await BackUpAsync(site);
+        await site.WriteAsync("orders", $"b{Large}");
+        await site.CommitAsync("billing", "orders", 1);
+        await site.RunAsync("znodes create -p /app/db url");
+        await SubscriptionsOf(site).WriteStateAsync("pubsub", subscription, new GrainState<List<string>>(["a subscriber"]));
+        await BackUpAsync(site);
+        await site.WriteAsync("orders", "later");
+
+        Assert.InRange(Stored("*").Sum(path => new FileInfo(path).Length), 2 * Large.Length, 2.5 * Large.Length);
+        await ToolAsync($"backups verify {Target} --all");
+        await site.RunAsync($"backups restore {Target} --at earliest --topic orders --as first");
+        await site.RunAsync($"backups restore {Target} --path /app --as /again");
+        Assert.Equal(($"0:a{Large}", "url\n"), (await site.ReadAsync("first"), await site.RunAsync("znodes get /again/db")));
+        await using Site restored = await RestoreAsync(Target);
+        Assert.Equal($"0:a{Large} 1:b{Large}", await restored.ReadAsync("orders"));
+        Assert.Equal(1, await restored.OffsetAsync("billing", "orders"));
+        var state = new GrainState<List<string>>([]);
+        await SubscriptionsOf(restored).ReadStateAsync("pubsub", subscription, state);
+        Assert.Equal(["a subscriber"], state.State!);
+        Assert.DoesNotContain(Stored("*"), path => path.Contains("holds"));
+
+        static IGrainStorage SubscriptionsOf(Site site) => site.Server.Services.GetRequiredKeyedService<IGrainStorage>("PubSubStore");
+    }
+
+    [Fact]
+    public async Task ALostObject_NamesItsBackups_AndIsUploadedAgain()
+    {
+        _settings["Backup:Keep"] = "4";
+        await using Site site = await StartAsync();
+        await site.RunAsync("topics create orders");
+        await site.WriteAsync("orders", $"a{Large} b{Large}");
+        await BackUpAsync(site);
+        await BackUpAsync(site);
+        string lost = Assert.Single(LargeObjects());
+        byte[] damaged = await File.ReadAllBytesAsync(lost, Stop);
+        damaged[1_000] ^= 1;
+        await File.WriteAllBytesAsync(lost, damaged, Stop);
+
+        ToolResult verified = await Tool.RunAsync(["backups", "verify", Target]);
+        Assert.Equal(ExitCodes.Damaged, verified.Code);
+        Assert.Matches("Offsets 0 to 1 of orders-0: .* is damaged .* The 2 backups from .*-000002-.* to .*-000003-", verified.Out);
+        Assert.Contains("is damaged", (await Tool.RunAsync(["backups", "restore", Target, "--data", _files.Combine("refused")])).Error);
+        await BackUpAsync(site);
+        await ToolAsync($"backups verify {Target} --all");
+
+        // Now the silo no longer has all of its records.
+        await site.RunAsync("topics delete-records orders --partition 0 --before 1");
+        File.Delete(lost);
+        await BackUpAsync(site);
+        await Poll.ForAsync(() => site.TryAsync("problems"), found => found.Out.Contains("is missing. The 3 backups from"));
+        await using Site restored = await RestoreAsync(Target);
+        Assert.Equal($"1:b{Large}", await restored.ReadAsync("orders"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AnObject_StaysForARestore_EvenIfItsBackupIsGone_AndGoesAfterIt()
+    {
+        await using Site site = await StartAsync();
+        await site.RunAsync("topics create orders");
+        await site.WriteAsync("orders", $"a{Large}");
+        await BackUpAsync(site);
+        string needing = Stored("*-000002-*.tar").Single();
+        await site.RunAsync("topics delete orders");
+        await BackUpAsync(site);
+
+        string hold = Path.Combine(Directory.GetDirectories(Target, "objects-*").Single(), "holds", "2-00");
+        Directory.CreateDirectory(Path.GetDirectoryName(hold)!);
+        await File.WriteAllTextAsync(hold, "", Stop);
+        await BackUpAsync(site);
+        await BackUpAsync(site);
+        Assert.Equal(3, Stored("*.tar").Length);
+        await ToolAsync($"backups verify {needing}");
+
+        File.Move(needing, _files.Combine("aside"));
+        await BackUpAsync(site, sweepsAll: false);
+        await BackUpAsync(site, sweepsAll: false);
+        Assert.Single(LargeObjects());
+        File.Delete(hold);
+        await BackUpAsync(site);
+        Assert.Empty(LargeObjects());
+        await ToolAsync($"backups verify {Target} --all");
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ASchedule_WritesArchives_UntilItIsChanged_AndCanReturnToThem()
+    {
+        _settings.Remove("Backup:Incremental");
+        await using (Site site = await StartAsync())
+        {
+            await site.RunAsync("topics create orders");
+            await site.WriteAsync("orders", $"a{Large}");
+            await BackUpAsync(site);
+            Assert.Empty(Directory.GetDirectories(Target, "objects-*"));
+        }
+        _settings["Backup:Incremental"] = "true";
+        await using (Site site = await StartAsync())
+        {
+            await BackUpAsync(site);
+        }
+        await ToolAsync($"backups verify {Target} --all");
+        string manifest = Stored("*-000003-*.tar").Single();
+        await TarFile.ExtractToDirectoryAsync(manifest, Directory.CreateDirectory(_files.Combine("bare")).FullName, false, Stop);
+        StreamCoordStartException refusal = await Assert.ThrowsAsync<StreamCoordStartException>(() =>
+            Site.StartAsync(new() { DataDirectory = _files.Combine("bare") })
+        );
+        Assert.Contains("streamcoord backups restore", refusal.Message);
+        await ToolAsync($"backups decrypt {manifest} {_files.Combine("whole.tar")}");
+
+        _settings.Remove("Backup:Incremental");
+        await using (Site site = await StartAsync())
+        {
+            await BackUpAsync(site);
+            await BackUpAsync(site);
+        }
+        Assert.Empty(Stored("*.batches"));
+        await using Site restored = await RestoreAsync(_files.Combine("whole.tar"));
+        Assert.Equal($"0:a{Large}", await restored.ReadAsync("orders"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATableInTheDataDirectory_ReturnsWithRowsThatTheLogNoLongerHas()
+    {
+        await using Site site = await StartAsync();
+        await site.RunAsync("topics create orders -c streamcoord.table=append");
+        await site.WriteAsync("orders", "a b");
+        await site.LoadAsync("orders");
+        await site.RunAsync("topics delete-records orders --partition 0 --before 1");
+        await BackUpAsync(site);
+        string[] parts = Stored("*.part");
+        await BackUpAsync(site);
+        Assert.Equal(parts, Stored("*.part"));
+
+        await ToolAsync($"backups verify {Target}");
+        await using Site restored = await RestoreAsync(Target);
+        await restored.WriteAsync("orders", "c");
+        Assert.Equal("0:a 1:b 2:c", await restored.QueryAsync("orders"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATieredTopic_KeepsItsUploadedRecordsInTheTier()
+    {
+        _settings["Tier:Location"] = Target;
+        await using Site site = await StartAsync();
+        await site.RunAsync($"topics create orders {TieredSite.NothingLocal}");
+        await site.WriteAsync("orders", $"a{Large}");
+        await TieredSite.AwaitLocalStartAsync(site, "orders", 1);
+        await site.RunAsync("topics alter orders -c local.retention.bytes=-2");
+        await site.WriteAsync("orders", "local");
+        await BackUpAsync(site);
+
+        Assert.DoesNotContain("objects-", Assert.Single(LargeObjects()));
+        await ToolAsync($"backups verify {Target}");
+        await using Site restored = await RestoreAsync(Target, ("Tier:Location", Target));
+        Assert.Equal($"0:a{Large} 1:local", await restored.ReadAsync("orders"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ANewKey_EncryptsAllOfTheNextBackup()
+    {
+        (string keys, string newest) = (_settings["Backup:KeyFile"] = _files.Combine("keys"), _files.Combine("newest"));
+        await ToolAsync($"backups add-key --key-file {keys}");
+        await using (Site site = await StartAsync())
+        {
+            await site.RunAsync("topics create orders");
+            await site.WriteAsync("orders", $"a{Large}");
+            await BackUpAsync(site);
+        }
+        await ToolAsync($"backups add-key --key-file {newest}");
+        await File.AppendAllTextAsync(keys, await File.ReadAllTextAsync(newest, Stop), Stop);
+        await using (Site site = await StartAsync())
+        {
+            await Poll.ForAsync(
+                () => site.TryAsync($"cluster backup {_files.Combine($"{Guid.NewGuid()}")} --key-file {newest}"),
+                each => each.Code == 0
+            );
+            await BackUpAsync(site);
+        }
+
+        Assert.DoesNotContain(Stored("*"), path => File.ReadAllText(path).Contains("xxxxxxxx"));
+        await using Site restored = await RestoreAsync($"{Target} --key-file {newest}");
+        Assert.Equal($"0:a{Large}", await restored.ReadAsync("orders"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ABucket_HoldsThem()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        await using S3Server s3 = await S3Server.StartAsync();
+        await BackUpToAsync("s3://backups/prod", s3.Settings);
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AContainer_HoldsThem()
+    {
+        await using AzureServer azure = await AzureServer.StartAsync();
+        await new BlobContainerClient(azure.ConnectionString, "backups").CreateAsync(cancellationToken: Stop);
+        await BackUpToAsync("azure://backups/prod", azure.Settings);
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task EachLeader_UploadsItsOwn_AndMustHaveTheControllersTarget()
+    {
+        await using var cluster = new LocalCluster();
+        _settings.ToList().ForEach(each => cluster.Settings[each.Key] = each.Value);
+        cluster.Settings["Backup:Schedule"] = "* * * * *";
+        await Task.WhenAll(
+            Enumerable
+                .Range(1, 3)
+                .Select(node => cluster.StartAsync(node, Stop, ("Backup:Target", $"{Target}{(node == 3 ? "-other" : "")}")))
+        );
+        await cluster.AwaitHealthyAsync(1);
+        var site = new Site(cluster.Server(1));
+        await site.RunAsync("topics create orders -p 3");
+        foreach (int partition in Enumerable.Range(0, 3))
+        {
+            await site.RunAsync($"produce orders --partition {partition}", "one\n");
+        }
+        await AwaitNextMinuteAsync(() => site.TryAsync("problems"), "Give all silos the same Backup options");
+
+        await cluster.StopAsync(3);
+        await cluster.StartAsync(3);
+        await AwaitNextMinuteAsync(() => site.TryAsync($"backups restore {Target} --topic orders --as restored"), "Restored topic");
+        Assert.All(await Task.WhenAll(Enumerable.Range(0, 3).Select(each => site.ReadAsync("restored", each))), read =>
+            Assert.Equal("0:one", read)
+        );
+
+        static Task AwaitNextMinuteAsync(Func<Task<ToolResult>> run, string expected) =>
+            Poll.UntilAsync(async () => (await run()).Out.Contains(expected), limit: TimeSpan.FromSeconds(150));
+    }
+
+    private static async Task ToolAsync(string line) => (await Tool.RunAsync(line.Split(' '))).Done();
+
+    private async Task BackUpToAsync(string target, Dictionary<string, string> store)
+    {
+        string config = _files.Combine("config.json");
+        await File.WriteAllTextAsync(config, JsonSerializer.Serialize(new { StreamCoord = store }), Stop);
+        store.ToList().ForEach(each => _settings[each.Key] = each.Value);
+        _settings["Backup:Target"] = target;
+        await using Site site = await StartAsync();
+        await site.RunAsync("topics create orders");
+        foreach (string value in (string[])["a", "b", "c"])
+        {
+            await site.WriteAsync("orders", value);
+            await BackUpAsync(site);
+        }
+        await ToolAsync($"backups verify {target} --all --config {config}");
+        await using Site restored = await RestoreAsync($"{target} --config {config}");
+        Assert.Equal("0:a 1:b 2:c", await restored.ReadAsync("orders"));
+    }
+
+    private string[] Stored(string pattern) => [.. Directory.GetFiles(Target, pattern, SearchOption.AllDirectories).Order()];
+
+    private IEnumerable<string> LargeObjects() => Stored("*.batches").Where(path => new FileInfo(path).Length > Large.Length);
+
+    private async Task<Site> StartAsync()
+    {
+        var options = new StreamCoordServerOptions { DataDirectory = _files.Combine("data"), TimeProvider = _clock };
+        _settings.ToList().ForEach(options.Settings.Add);
+        Site site = await Site.StartAsync(options);
+        await AwaitBackupAsync(site);
+        return site;
+    }
+
+    private async Task<Site> RestoreAsync(string source, params (string Key, string Value)[] settings)
+    {
+        await ToolAsync($"backups restore {source} --data {_files.Combine("restored")}");
+        return await TableSite.StartAsync(_files.Combine("restored"), settings);
+    }
+
+    private Task BackUpAsync(Site site, bool sweepsAll = true)
+    {
+        _number++;
+        _clock.Set(TimeSpan.FromDays(1));
+        return AwaitBackupAsync(site, sweepsAll);
+    }
+
+    // The last save of a run has no pending deletion.
+    private Task AwaitBackupAsync(Site site, bool sweepsAll = true) =>
+        Poll.ForAsync(
+            async () => (await site.TryAsync("znodes get /streamcoord/backup_schedule")).Out,
+            progress =>
+                progress.Contains("\"deleting\":null")
+                && !(sweepsAll && progress.Contains("\"released\":{"))
+                && Regex.IsMatch(progress, $"\"verified\":\"[^\"]*-{_number:D6}-")
+        );
+}
