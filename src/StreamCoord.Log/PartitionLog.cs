@@ -265,6 +265,12 @@ public sealed partial class PartitionLog
         set => Interlocked.Exchange(ref _compactionLimit, value.Value);
     }
 
+    /// <summary>
+    /// Tells whether another replica is away. Compaction then keeps tombstones and markers, because that replica would never learn of them,
+    /// and would keep the records that they end. Must not block.
+    /// </summary>
+    public Func<bool>? IsReplicaAway { get; set; }
+
     /// <summary>Bounds what <c>min.compaction.lag.ms</c> keeps.</summary>
     public HistoryLimit History => field ?? Interlocked.CompareExchange(ref field, new HistoryLimit(), null) ?? field;
 

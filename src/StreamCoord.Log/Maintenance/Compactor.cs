@@ -18,7 +18,10 @@ namespace StreamCoord.Log.Maintenance;
 internal sealed partial class Compactor(LogContext context, PartitionLog owner, OpenLog log, LogConfig config, CompactionPlan plan)
 {
     private readonly int _stepBytes = context.Options.CompactionStepBytes;
-    private readonly BatchCleaner _cleaner = new(config, context.Options.EffectiveCompactionKeysMax, context.Now);
+    private readonly BatchCleaner _cleaner = new(config, context.Options.EffectiveCompactionKeysMax, context.Now)
+    {
+        TombstonesStayFrom = owner.IsReplicaAway?.Invoke() == true ? Offset.Zero : new(long.MaxValue),
+    };
 
     // The map has the keys below this offset.
     private Offset _mappedTo = plan.DirtyFrom;

@@ -88,7 +88,10 @@ internal sealed record Setup
             FreeBytesMin = 8 * 1024,
             ReserveBytes = 0,
             MaintenanceIntervalMs = HasBrokers ? 3_000 : 300_000,
-            CompactionIntervalMs = HasBrokers ? 3_000 : 15_000,
+            CompactionIntervalMs =
+                BackupDays is not null ? 500
+                : HasBrokers ? 3_000
+                : 15_000,
             IdleCloseMs = 4_000,
             ScrubIntervalMs = ScrubIntervalMs,
             CompactionStepBytes = 2 * 1024,

@@ -114,6 +114,8 @@ internal sealed partial class PartitionReplica : IDisposable
         };
         _follower.TableSays(row.LeaderEpoch, row.LeaderNode == Self.Node, row.InSync.MayLead(Self));
         (log.Changed, log.EpochEnded) = (Wake, EndTerm);
+        // A learner is never in sync, so it counts as present while its silo runs.
+        log.IsReplicaAway = () => !context.Rows.Roles.IsFullyInSync(Row) || Row.Replicas.Any(context.IsOffline);
         (log.IsOnlyReplica, log.AwaitsConfig) = (row.HasOneCopy, !isInternal);
         if (!row.HasOneCopy)
         {
