@@ -89,7 +89,7 @@ public sealed class BackupTests : IDisposable
         string list = _directory.Combine(Path.Combine("newer", "restore.json"));
         await File.WriteAllTextAsync(
             list,
-            (await File.ReadAllTextAsync(list, Cancelled)).Replace("\"version\":1", "\"version\":3", StringComparison.Ordinal),
+            (await File.ReadAllTextAsync(list, Cancelled)).Replace("\"version\":1", "\"version\":4", StringComparison.Ordinal),
             Cancelled
         );
 
@@ -98,7 +98,7 @@ public sealed class BackupTests : IDisposable
                 [
                     ("cut-off", "has no identity.json, but contains other files such as 'logs'"),
                     ("damaged", "is damaged"),
-                    ("newer", "has version 3"),
+                    ("newer", "has version 4"),
                 ]
         )
         {

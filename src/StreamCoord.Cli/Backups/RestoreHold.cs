@@ -1,5 +1,4 @@
 using StreamCoord.Grains.Backups;
-using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Cli.Backups;
@@ -13,7 +12,7 @@ internal sealed class RestoreHold(Invocation call, IObjectStore store, string na
 
     public async Task RunAsync(Func<Task> read)
     {
-        if (StoredBackup.TryParse(name, 0) is not { } backup || !await HasObjectsAsync(backup))
+        if (StoredBackup.TryParse(name, 0) is not { } backup || !await RestoreHolds.AreHeededAsync(store, backup, call.Stop))
         {
             await read();
             return;
@@ -33,20 +32,6 @@ internal sealed class RestoreHold(Invocation call, IObjectStore store, string na
             await ended.CancelAsync();
             await renewing.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await ReleaseAsync(_key);
-        }
-    }
-
-    private async Task<bool> HasObjectsAsync(StoredBackup backup)
-    {
-        try
-        {
-            await store.GetAsync(TierSetup.MarkerOf(BackupCopies.FolderOf(backup.ClusterId)), 0, new byte[1], call.Stop);
-            return true;
-        }
-        catch (IOException)
-        {
-            // If the store has failed, the restore reports that.
-            return false;
         }
     }
 

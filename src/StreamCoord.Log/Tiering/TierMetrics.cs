@@ -12,12 +12,20 @@ internal sealed class TierMetrics : IDisposable
 
     public TierMetrics(bool isForBackups)
     {
-        (_meter, string prefix) = isForBackups
-            ? (new Meter("StreamCoord.Backups"), "streamcoord.backup")
-            : (new Meter("StreamCoord.Tier"), "streamcoord.tier");
-        _requests = _meter.CreateCounter<long>($"{prefix}.requests", "{request}", "Uploads, downloads and deletions.");
-        _failures = _meter.CreateCounter<long>($"{prefix}.failures", "{request}", "Those that failed or found damage.");
-        _transferred = _meter.CreateCounter<long>($"{prefix}.transferred", "By", "The bytes of those that succeeded.");
+        const string Failures = "Those that failed or found damage.";
+        const string Transferred = "The bytes of those that succeeded.";
+        if (isForBackups)
+        {
+            _meter = new("StreamCoord.Backups");
+            _requests = _meter.CreateCounter<long>("streamcoord.backup.requests", "{request}", "Uploads, downloads and deletions.");
+            _failures = _meter.CreateCounter<long>("streamcoord.backup.failures", "{request}", Failures);
+            _transferred = _meter.CreateCounter<long>("streamcoord.backup.transferred", "By", Transferred);
+            return;
+        }
+        _meter = new("StreamCoord.Tier");
+        _requests = _meter.CreateCounter<long>("streamcoord.tier.requests", "{request}", "Uploads, downloads and deletions.");
+        _failures = _meter.CreateCounter<long>("streamcoord.tier.failures", "{request}", Failures);
+        _transferred = _meter.CreateCounter<long>("streamcoord.tier.transferred", "By", Transferred);
     }
 
     public void Count(string operation, int sizeBytes, bool hasFailed)

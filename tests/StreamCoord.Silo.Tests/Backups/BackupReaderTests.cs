@@ -49,9 +49,9 @@ public sealed class BackupReaderTests : IDisposable
     [Fact]
     public async Task ANewerFormat_IsNotCalledDamaged()
     {
-        byte[] archive = await SampleArchive.BuildAsync(20, version: 3);
+        byte[] archive = await SampleArchive.BuildAsync(20, version: BackupManifest.NewestVersion + 1);
         IOException refusal = await Assert.ThrowsAsync<IOException>(() => FindProblemAsync(archive));
-        Assert.Contains("has version 3", refusal.Message, StringComparison.Ordinal);
+        Assert.Contains("has version 4", refusal.Message, StringComparison.Ordinal);
     }
 
     [Theory]

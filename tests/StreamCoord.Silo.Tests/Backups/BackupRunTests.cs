@@ -141,7 +141,7 @@ public sealed class BackupRunTests : IDisposable
     [Fact]
     public async Task ArchivesThatCannotBeReadBack_AreTakenOnSchedule_AndNoneIsDeleted()
     {
-        _content = await SampleArchive.BuildAsync(1, version: 3);
+        _content = await SampleArchive.BuildAsync(1, version: BackupManifest.NewestVersion + 1);
         for (int year = 1; year <= 3; year++)
         {
             _clock.Set(Year);

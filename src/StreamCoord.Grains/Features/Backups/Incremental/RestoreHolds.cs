@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Security.Cryptography;
+using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Grains.Backups;
@@ -15,6 +16,21 @@ internal sealed class RestoreHolds(IObjectStore target, TimeProvider time)
 
     // When this silo first listed each hold.
     private Dictionary<string, long> _seenAt = [];
+
+    /// <summary>Whether a backup's series has had incremental backups. A schedule of only archives looks for no holds.</summary>
+    public static async Task<bool> AreHeededAsync(IObjectStore store, StoredBackup backup, CancellationToken stop)
+    {
+        try
+        {
+            await store.GetAsync(TierSetup.MarkerOf(BackupCopies.FolderOf(backup.ClusterId)), 0, new byte[1], stop);
+            return true;
+        }
+        catch (IOException)
+        {
+            // If the store has failed, the restore reports that.
+            return false;
+        }
+    }
 
     /// <summary>Returns the key of a new hold.</summary>
     public static string NewKey(StoredBackup backup) =>
