@@ -181,9 +181,13 @@ public sealed class IncrementalBackupTests : IDisposable
         Assert.Equal(parts, Stored("*.part"));
 
         await ToolAsync($"backups verify {Target}");
-        await using Site restored = await RestoreAsync(Target);
+        await using Site restored = await RestoreAsync(Target, ("Tables:DeleteDelayMs", "200"));
         await restored.WriteAsync("orders", "c");
         Assert.Equal("0:a 1:b 2:c", await restored.QueryAsync("orders"));
+        string original = Path.GetFileName(Directory.GetDirectories(_files.Combine("data/tables")).Single());
+        await Poll.UntilAsync(() =>
+            Directory.GetFiles(_files.Combine($"restored/tables/{original}"), "*", SearchOption.AllDirectories) is []
+        );
     }
 
     [Fact, RunsIn(TestTier.Soak)]

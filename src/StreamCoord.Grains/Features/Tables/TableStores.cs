@@ -73,14 +73,15 @@ internal sealed class TableStores(
     public TableFolder Open(string owner, string table) =>
         !IsLocal(owner)
             ? FolderIn(_tierStore ?? throw new TableException(InTier), owner, table)
-            // A standalone silo that was restored finds nothing in another owner's folder, and builds the table again.
+            // A standalone silo that was restored from an archive finds nothing in another owner's folder, and builds the table again.
             : new(IsOnOtherSilo(owner) ? throw new TableException(OnOtherSilo) : local.Store, $"{table}.{owner}/");
 
     public async Task<DeletionVerdict> JudgeAsync(string owner, long zxid)
     {
         if (IsLocal(owner))
         {
-            return owner == _localOwner ? DeletionVerdict.Delete : DeletionVerdict.Forget;
+            // Another owner's files can have come with a backup.
+            return owner == _localOwner || local is { IsStandalone: true, WasUsed: true } ? DeletionVerdict.Delete : DeletionVerdict.Forget;
         }
         if (folder is null)
         {

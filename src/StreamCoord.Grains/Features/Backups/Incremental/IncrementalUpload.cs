@@ -105,7 +105,7 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
         var upload = new InstantUpload(instant, _draft, _target!, shared.Leaders);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task<BackupCopies> records = upload.RunAsync(ended.Token);
-        Task<IReadOnlyDictionary<string, StoredBytes[]>> files = shared.Tables.RunAsync(_draft, keys, ended.Token);
+        Task<(IReadOnlyDictionary<string, StoredBytes[]> Files, bool HasMissed)> files = shared.Tables.RunAsync(_draft, keys, ended.Token);
         Task<(IReadOnlyList<StoredGrain>?, string?)> subscriptions = shared.ReadSubscriptionsAsync();
         await (await Task.WhenAny(records, files) is { IsCompletedSuccessfully: false } ? ended.CancelAsync() : Task.CompletedTask);
         await Task.WhenAll(records, files, subscriptions);
@@ -116,13 +116,13 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
                 ? null
                 : throw new BackupFailedException($"Topics such as '{deleted.Partition.Topic}' were deleted during each of its tries.");
         }
-        if (upload.Missed is not null && ++_instants <= ExactInstantsMax)
+        if ((upload.Missed is not null || (await files).HasMissed) && ++_instants <= ExactInstantsMax)
         {
             return null;
         }
         instant.Pauses.FailIfLapsed(upload.Missed);
         await shared.Target.RequireKeyAsync(_target!.KeyId);
-        BackupCopies copies = await records with { Files = await files };
+        BackupCopies copies = await records with { Files = (await files).Files };
         (IReadOnlyList<StoredGrain>? current, Gap) = await subscriptions;
         return instant.Manifest with
         {

@@ -6,10 +6,15 @@ namespace StreamCoord.Grains.Backups;
 /// <summary>Uploads the files of the tables in a standalone silo's data directory. They never change, so each is uploaded once.</summary>
 internal sealed class TableFileUpload(TargetObjects target, BackupSettings settings, LocalTables? local = null)
 {
-    /// <summary>Returns the parts of all files. Call it right after the instant, whose files stay for at least an hour.</summary>
-    public async Task<IReadOnlyDictionary<string, StoredBytes[]>> RunAsync(DraftCopies draft, BackupKeys keys, CancellationToken stop)
+    /// <summary>Returns the parts of all files, and whether one was deleted before its upload. Call it right after the instant.</summary>
+    public async Task<(IReadOnlyDictionary<string, StoredBytes[]> Files, bool HasMissed)> RunAsync(
+        DraftCopies draft,
+        BackupKeys keys,
+        CancellationToken stop
+    )
     {
         Dictionary<string, StoredBytes[]> files = [];
+        bool hasMissed = false;
         List<(string Key, long SizeBytes)> listed = local is { IsStandalone: true }
             ? await local.Store.ListFolderAsync("", stop).ToListAsync(stop)
             : [];
@@ -24,8 +29,12 @@ internal sealed class TableFileUpload(TargetObjects target, BackupSettings setti
                 files[path] = draft.Files[path] = parts;
                 draft.NoteChange();
             }
+            else
+            {
+                hasMissed = true;
+            }
         }
-        return BackupCopies.Sorted(files);
+        return (BackupCopies.Sorted(files), hasMissed);
     }
 
     private static bool IsWhole(string path) => !path.EndsWith(".partial", StringComparison.Ordinal);
