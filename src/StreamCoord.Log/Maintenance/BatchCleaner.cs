@@ -18,6 +18,12 @@ internal sealed class BatchCleaner(LogConfig config, int keysMax, ClockReading n
     /// <summary>From this offset on, tombstones and markers are neither dropped nor given a time at which they may be.</summary>
     public Offset TombstonesStayFrom { get; init; } = new(long.MaxValue);
 
+    /// <summary>
+    /// Only below this offset are they dropped, because an earlier pass has removed the records that they end. Otherwise a reader that this
+    /// pass overtakes could get such a record without them.
+    /// </summary>
+    public Offset CleanedTo { get; init; } = new(long.MaxValue);
+
     /// <summary>Set when a batch is changed or dropped.</summary>
     public bool HasChanged { get; set; }
 
@@ -62,7 +68,7 @@ internal sealed class BatchCleaner(LogConfig config, int keysMax, ClockReading n
             return;
         }
         bool horizonPassed =
-            header.NextOffset <= TombstonesStayFrom
+            header.NextOffset <= Offset.Min(TombstonesStayFrom, CleanedTo)
             && header.HasDeleteHorizon
             && now.AgeMs(header.BaseTimestampMs - config.DeleteRetentionMs) >= config.DeleteRetentionMs;
         if (header.IsControl)

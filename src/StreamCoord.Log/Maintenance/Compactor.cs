@@ -21,6 +21,7 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
     private readonly BatchCleaner _cleaner = new(config, context.Options.EffectiveCompactionKeysMax, context.Now)
     {
         TombstonesStayFrom = owner.IsReplicaAway?.Invoke() == true ? Offset.Zero : new(long.MaxValue),
+        CleanedTo = plan.DirtyFrom,
     };
 
     // The map has the keys below this offset.

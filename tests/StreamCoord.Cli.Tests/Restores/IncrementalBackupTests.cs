@@ -67,7 +67,7 @@ public sealed class IncrementalBackupTests : IDisposable
         var state = new GrainState<List<string>>([]);
         await SubscriptionsOf(restored).ReadStateAsync("pubsub", subscription, state);
         Assert.Equal(["a subscriber"], state.State!);
-        Assert.DoesNotContain(Stored("*"), path => path.Contains("holds"));
+        Assert.DoesNotContain(Stored("*"), path => path.Contains("holds") && Path.GetFileName(path) != "cluster");
 
         static IGrainStorage SubscriptionsOf(Site site) => site.Server.Services.GetRequiredKeyedService<IGrainStorage>("PubSubStore");
     }
@@ -114,7 +114,6 @@ public sealed class IncrementalBackupTests : IDisposable
         await BackUpAsync(site);
 
         string hold = Path.Combine(Directory.GetDirectories(Target, "objects-*").Single(), "holds", "2-00");
-        Directory.CreateDirectory(Path.GetDirectoryName(hold)!);
         await File.WriteAllTextAsync(hold, "", Stop);
         await BackUpAsync(site);
         await BackUpAsync(site);
@@ -165,6 +164,37 @@ public sealed class IncrementalBackupTests : IDisposable
         Assert.Empty(Stored("*.batches"));
         await using Site restored = await RestoreAsync(_files.Combine("whole.tar"));
         Assert.Equal($"0:a{Large}", await restored.ReadAsync("orders"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task TheHistory_OutlastsAStartWithoutTheOption_AndExpiresEvenIfBackupsFail()
+    {
+        _settings["Backup:KeepDays"] = "7";
+        await using (Site site = await StartAsync())
+        {
+            await site.RunAsync("topics create orders");
+            await site.WriteAsync("orders", $"a{Large}");
+            await BackUpAsync(site);
+            await site.RunAsync("topics delete orders");
+            await BackUpAsync(site);
+        }
+        _settings.Remove("Backup:Incremental");
+        await using (Site site = await StartAsync())
+        {
+            await BackUpAsync(site);
+        }
+        Assert.Equal(4, Stored("*.tar").Length);
+        string large = Assert.Single(LargeObjects());
+
+        // A file in place of this folder makes every upload fail.
+        string files = Path.Combine(Directory.GetDirectories(Target, "objects-*").Single(), "files");
+        Directory.Delete(files, recursive: true);
+        await File.WriteAllTextAsync(files, "", Stop);
+        (_settings["Backup:Incremental"], _settings["Backup:KeepDays"]) = ("true", "0");
+        _clock.Set(TimeSpan.FromDays(1));
+        await using Site failing = await StartAsync();
+        await Poll.UntilAsync(() => Stored("*.tar").Length == 2 && !File.Exists(large));
+        Assert.Contains("backup failed", (await failing.TryAsync("problems")).Out);
     }
 
     [Fact, RunsIn(TestTier.Soak)]

@@ -24,7 +24,7 @@ public sealed class LogCopier(BackupObjects objects, PartitionLog log, TierParti
     public Task<CopyState> StepAsync(CopyState state, Offset from, Offset to, LeaderEpoch cutEpoch, CancellationToken stop) =>
         BackupObjects.CallAsync(async () =>
         {
-            (Offset cleanedTo, Offset gapsBelow) = await log.QueryAsync(open => (open.CleanedTo, open.GapsBelow));
+            Offset cleanedTo = await log.QueryAsync(open => open.CleanedTo);
             if (log.HighWatermark < to || cleanedTo > to)
             {
                 throw new IOException($"The leader's log {(cleanedTo > to ? "was compacted beyond" : "ends before")} offset {to}.");
@@ -39,7 +39,7 @@ public sealed class LogCopier(BackupObjects objects, PartitionLog log, TierParti
                 && from.Value < copy.End
                 && copy.End <= to.Value
                 && (log.EpochBefore(new(copy.End)) is var last && last == LeaderEpoch.Unknown ? isSameTerm : last.Value == copy.LastEpoch)
-                && (isFresh || gapsBelow.Value <= copy.GapsBelow)
+                && (isFresh || cleanedTo.Value <= copy.CleanedTo)
                 && await TryTrimAsync(copy, from, stop) is { } trimmed
                     ? await TryExtendAsync(
                         state with
@@ -51,7 +51,7 @@ public sealed class LogCopier(BackupObjects objects, PartitionLog log, TierParti
                         stop
                     )
                     : null;
-            var empty = new LogCopy(start.Value, start.Value, LeaderEpoch.Unknown.Value, _epoch.Value, gapsBelow.Value, []);
+            var empty = new LogCopy(start.Value, start.Value, LeaderEpoch.Unknown.Value, _epoch.Value, cleanedTo.Value, []);
             next ??= (await TryExtendAsync(new(empty, IsFresh: true), to, mayLackTombstones: false, stop))!;
             return next.IsComplete && cutEpoch == _epoch ? next with { Copy = next.Copy! with { Term = _epoch.Value } } : next;
         });

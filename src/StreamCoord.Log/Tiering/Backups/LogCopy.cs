@@ -5,9 +5,9 @@ namespace StreamCoord.Log.Tiering;
 /// <param name="End">The offset after the last.</param>
 /// <param name="LastEpoch">The leader epoch of the last record. A log that has it in another epoch has lost these records.</param>
 /// <param name="Term">The epoch of the leader that was last known to be compacted as these records are.</param>
-/// <param name="GapsBelow">How far the log was compacted when the first object was uploaded.</param>
+/// <param name="CleanedTo">How far the log was compacted when the first object was uploaded.</param>
 /// <param name="Entries">The pages and objects, by offset.</param>
-public sealed record LogCopy(long Start, long End, int LastEpoch, int Term, long GapsBelow, IReadOnlyList<TierEntry> Entries);
+public sealed record LogCopy(long Start, long End, int LastEpoch, int Term, long CleanedTo, IReadOnlyList<TierEntry> Entries);
 
 /// <summary>A <see cref="LogCopy"/> on its way to a backup's instant. Immutable.</summary>
 /// <param name="Copy">What is uploaded so far; null if nothing is.</param>

@@ -28,11 +28,16 @@ internal sealed class ObjectVerifier(IBackupStore store, bool isQuick)
             lost.AddRange(some.Where(each => _checked[each.Key] is not null));
             progress(readBytes += some.Sum(each => each.SizeBytes), sizeBytes);
         }
-        return lost is [var first, ..]
-            ? $"It needs {lost.Count} object(s) that the target cannot deliver. {first.Describe(backup)}: {_checked[first.Key]} "
-                + $"{ListedObject.DescribeNeed(await ListNeedingAsync(objects, name, first, stop))} Put an intact version back, or delete "
-                + "the object. The next scheduled backup then uploads its records again."
-            : null;
+        if (lost is not [var first, ..])
+        {
+            return null;
+        }
+        string folder = $"{first.Key.Split('/')[0]}/";
+        return !await store.ListFolderAsync(folder, stop).AnyAsync(stop)
+            ? $"It is only a manifest, and the folder '{folder}' with its records is not beside it. Copy that folder too."
+            : $"It needs {lost.Count} object(s) that the target cannot deliver. {first.Describe(backup)}: {_checked[first.Key]} "
+                + $"{ListedObject.DescribeNeed(await ListNeedingAsync(objects, name, first, stop))} Put an intact version back. Otherwise "
+                + "the next scheduled backup uploads the records again, once the object is gone from the target.";
     }
 
     // An object is needed from the backup that uploaded it, up to the last that leads to it.

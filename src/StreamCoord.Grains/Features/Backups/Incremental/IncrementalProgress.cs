@@ -11,6 +11,9 @@ internal sealed record IncrementalProgress
     /// <summary>The newest backup that this cluster has completed. Only it is extended, and only while no backup is newer.</summary>
     public string? Base { get; init; }
 
+    /// <summary>The number of the last backup that was incremental. Those up to it thin out, whatever a later controller writes.</summary>
+    public long LastNumber { get; init; }
+
     /// <summary>The backups that this cluster has not deleted, oldest first. A listing that lacks one does not free its objects.</summary>
     public IReadOnlyList<KeptBackup> Kept { get; init; } = [];
 

@@ -88,6 +88,9 @@ internal sealed class IncrementalRun(IncrementalBackups shared, IBackupStore sto
         }
     }
 
-    private StoredBackup[] FindExpired(IReadOnlyList<StoredBackup> newestFirst) =>
-        Thinning.FindExpired(newestFirst, _settings.Keep, _settings.IsIncremental ? _settings.KeepDays : 0);
+    private StoredBackup[] FindExpired(IReadOnlyList<StoredBackup> newestFirst)
+    {
+        HashSet<StoredBackup> thinned = [.. Thinning.FindExpired(newestFirst, _settings.Keep, _settings.KeepDays)];
+        return [.. newestFirst.Skip(_settings.Keep).Where(each => thinned.Contains(each) || (!IsOn && each.Number > Progress.LastNumber))];
+    }
 }

@@ -81,7 +81,7 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
     }
 
     /// <summary>Call it once the backup is stored. Before, the next attempt must find the same lost objects again.</summary>
-    public void Complete() => run.Progress = run.Progress with { Checked = _checked };
+    public void Complete() => run.Progress = run.Progress with { Checked = _checked, LastNumber = keys.Number };
 
     // A backup that cannot be read only costs its uploads.
     private static async Task<T?> FindAsync<T>(Func<Task<T?>> read)

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Security.Cryptography;
-using StreamCoord.Grains.Tiering;
 using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Grains.Backups;
@@ -17,12 +16,15 @@ internal sealed class RestoreHolds(IObjectStore target, TimeProvider time)
     // When this silo first listed each hold.
     private Dictionary<string, long> _seenAt = [];
 
+    /// <summary>The controller writes this object, because a restore may run as root, and would create a closed directory.</summary>
+    public static string MarkerIn(string folder) => $"{folder}/holds/cluster";
+
     /// <summary>Whether a backup's series has had incremental backups. A schedule of only archives looks for no holds.</summary>
     public static async Task<bool> AreHeededAsync(IObjectStore store, StoredBackup backup, CancellationToken stop)
     {
         try
         {
-            await store.GetAsync(TierSetup.MarkerOf(BackupCopies.FolderOf(backup.ClusterId)), 0, new byte[1], stop);
+            await store.GetAsync(MarkerIn(BackupCopies.FolderOf(backup.ClusterId)), 0, new byte[1], stop);
             return true;
         }
         catch (IOException)

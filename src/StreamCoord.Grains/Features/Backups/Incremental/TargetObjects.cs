@@ -9,21 +9,23 @@ namespace StreamCoord.Grains.Backups;
 internal sealed class TargetObjects(BackupSettings settings, TimeProvider time, IdSource ids, IKeySource? keys = null) : IDisposable
 {
     public BackupObjects Objects { get; } =
-        new(EncryptedObjects.Around(settings.Target, keys), settings.ObjectOptions, time) { NewId = ids.Invoke };
+        new(EncryptedObjects.Around(new UnreadableObjects(settings.Target), keys), settings.ObjectOptions, time) { NewId = ids.Invoke };
 
     public void Dispose() => Objects.Dispose();
 
     /// <summary>Creates a series' folder, and what a leader needs to upload there.</summary>
     public async Task<UploadTarget> PrepareAsync(BackupKeys backup, string? keyId, CancellationToken stop)
     {
-        string marker = TierSetup.MarkerOf(backup.Folder);
-        try
+        foreach (string marker in (string[])[TierSetup.MarkerOf(backup.Folder), RestoreHolds.MarkerIn(backup.Folder)])
         {
-            await settings.Target.GetAsync(marker, 0, new byte[1], stop);
-        }
-        catch (Exception failure) when (failure is FileNotFoundException or TierException { IsDamage: true })
-        {
-            await settings.Target.PutAsync(marker, "The backups beside this folder need its objects.\n"u8.ToArray(), stop);
+            try
+            {
+                await settings.Target.GetAsync(marker, 0, new byte[1], stop);
+            }
+            catch (Exception failure) when (failure is FileNotFoundException or TierException { IsDamage: true })
+            {
+                await settings.Target.PutAsync(marker, "The cluster's backups need this folder.\n"u8.ToArray(), stop);
+            }
         }
         return new(backup, keyId, await Objects.PutAsync(backup, "probe", [0], stop));
     }

@@ -60,6 +60,7 @@ internal sealed class BackupRun(
             await NoteVanishedAsync(isTargetKnown, stop);
             await SettlePendingAsync(isTargetKnown, stop);
             await (_progress.Deleting is { } decided ? TryDeleteAsync(decided, stop) : Task.CompletedTask);
+            await MakeRoomAsync(stop);
             string? name = settings.Schedule.FindOverdue(_progress.LastSuccess, time.GetUtcNow()) is null ? null : await TakeAsync(stop);
             // From now on, a data directory that does not know the new archive notices that.
             await (name is null ? Task.CompletedTask : ClaimAsync(stop));
@@ -68,14 +69,7 @@ internal sealed class BackupRun(
             {
                 await VerifyAsync(newest, stored.Find(backup => backup.Name != newest), stop);
             }
-            StoredBackup[] old =
-                _incremental is not null ? await _incremental.ExpireAsync(stored, stop)
-                : settings.Keep == 0 ? []
-                : [.. stored.Skip(settings.Keep)];
-            await (old is [] ? Task.CompletedTask : RequireKeysAsync([stored[0], .. old], stop));
-            await (name is null && old is [] ? Task.CompletedTask : DeleteOldAsync(old, stop));
-            string? unswept = _incremental is null ? null : await _incremental.SweepAsync(() => ListOwnAsync(stop), stop);
-            _progress = _progress with { Undeleted = _progress.Undeleted ?? unswept };
+            await ExpireAsync(stored, hasNewBackup: name is not null, stop);
             await (tiered?.Pins.MarkMissingAsync(stored.Select(backup => backup.Name).ToHashSet()) ?? Task.CompletedTask);
             await SaveAsync(_progress with { Error = null });
             return name;
@@ -130,6 +124,32 @@ internal sealed class BackupRun(
             // A target without this cluster's claim may be the directory beneath a missing mount.
             await (completed is null && isTargetKnown ? TryDeleteAsync(pending, stop) : Task.CompletedTask);
         }
+    }
+
+    // A full target refuses every backup, and the operator cannot tell which objects to delete. A failure here must not stop the backup.
+    private async Task MakeRoomAsync(CancellationToken stop)
+    {
+        if (
+            _incremental is not null
+            && _progress.Error is not null
+            && await ListOwnAsync(stop) is [var newest, ..] stored
+            && newest.Name == _progress.Verified
+        )
+        {
+            await ExpireAsync(stored, hasNewBackup: false, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        }
+    }
+
+    private async Task ExpireAsync(List<StoredBackup> stored, bool hasNewBackup, CancellationToken stop)
+    {
+        StoredBackup[] old =
+            _incremental is not null ? await _incremental.ExpireAsync(stored, stop)
+            : settings.Keep == 0 ? []
+            : [.. stored.Skip(settings.Keep)];
+        await (old is [] ? Task.CompletedTask : RequireKeysAsync([stored[0], .. old], stop));
+        await (!hasNewBackup && old is [] ? Task.CompletedTask : DeleteOldAsync(old, stop));
+        string? unswept = _incremental is null ? null : await _incremental.SweepAsync(() => ListOwnAsync(stop), stop);
+        _progress = _progress with { Undeleted = _progress.Undeleted ?? unswept };
     }
 
     // With a wrong key file, the old archives may be the only ones that the right file opens.
