@@ -120,6 +120,11 @@ internal sealed partial class TopicGrain(
     {
         if (_topic is not null)
         {
+            // A second activation, as after a silo was wrongly declared dead, may have deleted the topic. Only a new one would notice.
+            if (_stored is { } stored && _newestChange.IsCompleted && places.IsDeleted(stored, Name, hadRows: _seenChanges > 0))
+            {
+                DeactivateOnIdle();
+            }
             return Task.FromResult(WithDefaults(TopicReply.Done(Refresh(_topic))));
         }
         // An activation for an unknown topic is left to idle collection. Deactivating here would forward in-flight requests from one

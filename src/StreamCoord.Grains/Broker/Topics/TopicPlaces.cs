@@ -41,6 +41,11 @@ internal sealed class TopicPlaces(
     /// <summary>A counter that increases when the leadership of a topic's partitions changes.</summary>
     public long ChangesOf(TopicId topicId) => rows.ChangesOf(topicId);
 
+    /// <summary>Whether this silo's cache shows that a topic was purged, or has lost its name since it was read.</summary>
+    public bool IsDeleted(StoredTopic topic, string name, bool hadRows) =>
+        (hadRows && rows.ChangesOf(topic.TopicId) == 0)
+        || (!rows.Bindings.Allows(topic.TopicId, name) && rows.Bindings.FindLastChange(topic.TopicId) > topic.Czxid);
+
     /// <summary>Returns the replicas and leaders of a topic's partitions from this silo's cache.</summary>
     public IReadOnlyList<PartitionAssignment> Describe(TopicId topicId) => [.. rows.RowsOf(topicId).Select(PartitionAssignments.Of)];
 
