@@ -271,6 +271,9 @@ public sealed partial class PartitionLog
     /// </summary>
     public Func<bool>? IsReplicaAway { get; set; }
 
+    /// <summary>Returns how long tombstones and markers stay at least, because a replica may lack them before it counts as away.</summary>
+    public Func<long>? FindUnnoticedLagMs { get; set; }
+
     /// <summary>Bounds what <c>min.compaction.lag.ms</c> keeps.</summary>
     public HistoryLimit History => field ?? Interlocked.CompareExchange(ref field, new HistoryLimit(), null) ?? field;
 

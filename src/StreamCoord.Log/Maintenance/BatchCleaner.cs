@@ -24,6 +24,9 @@ internal sealed class BatchCleaner(LogConfig config, int keysMax, ClockReading n
     /// </summary>
     public Offset CleanedTo { get; init; } = new(long.MaxValue);
 
+    /// <summary>They stay for so long, if <c>delete.retention.ms</c> is less.</summary>
+    public long KeptMsMin { get; init; }
+
     /// <summary>Set when a batch is changed or dropped.</summary>
     public bool HasChanged { get; set; }
 
@@ -70,7 +73,7 @@ internal sealed class BatchCleaner(LogConfig config, int keysMax, ClockReading n
         bool horizonPassed =
             header.NextOffset <= Offset.Min(TombstonesStayFrom, CleanedTo)
             && header.HasDeleteHorizon
-            && now.AgeMs(header.BaseTimestampMs - config.DeleteRetentionMs) >= config.DeleteRetentionMs;
+            && now.AgeMs(header.BaseTimestampMs - config.DeleteRetentionMs) >= Math.Max(config.DeleteRetentionMs, KeptMsMin);
         if (header.IsControl)
         {
             // A producer reset stays, because a new replica would otherwise rebuild the state that it cleared.

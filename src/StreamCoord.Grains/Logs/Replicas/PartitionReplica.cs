@@ -116,6 +116,8 @@ internal sealed partial class PartitionReplica : IDisposable
         (log.Changed, log.EpochEnded) = (Wake, EndTerm);
         // A learner is never in sync, so it counts as present while its silo runs.
         log.IsReplicaAway = () => !context.Rows.Roles.IsFullyInSync(Row) || Row.Replicas.Any(context.IsOffline);
+        // If a majority commits, a replica that is in sync may lack committed records.
+        log.FindUnnoticedLagMs = () => Row.InSync.LaggingMax > 0 ? 2L * _options.LagMsMax : 0;
         (log.IsOnlyReplica, log.AwaitsConfig) = (row.HasOneCopy, !isInternal);
         if (!row.HasOneCopy)
         {
