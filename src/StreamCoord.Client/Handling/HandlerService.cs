@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Hosting;
+using Microsoft.Extensions.Options;
 using StreamCoord.Client.Calls;
 using StreamCoord.Shares;
 
@@ -13,9 +14,13 @@ namespace StreamCoord.Client.Handling;
 /// <param name="runs">Its handlers.</param>
 /// <param name="run">Works until the shutdown, and then waits for its handlers.</param>
 /// <param name="lifetime">Lets all of a host's workers and consumers drain at once, although the host stops them one by one.</param>
-internal sealed class HandlerService(HandlerRuns runs, Func<Shutdown, Task> run, IHostApplicationLifetime? lifetime)
-    : IHostedLifecycleService,
-        IDisposable
+/// <param name="shutdownTimeout">The host's time for all services. Handlers get two thirds, so that the others can still stop.</param>
+internal sealed class HandlerService(
+    HandlerRuns runs,
+    Func<Shutdown, Task> run,
+    IHostApplicationLifetime? lifetime,
+    TimeSpan shutdownTimeout
+) : IHostedLifecycleService, IDisposable
 {
     // How long a shutdown that is out of time still waits, so that jobs can be given back and offsets committed.
     private static readonly TimeSpan Grace = TimeSpan.FromSeconds(2);
@@ -53,7 +58,12 @@ internal sealed class HandlerService(HandlerRuns runs, Func<Shutdown, Task> run,
                 $"StreamCoord.Client.{method["Add".Length..]}",
                 provider
             );
-            return new HandlerService(runs, create(runs, provider), provider.GetService<IHostApplicationLifetime>());
+            return new HandlerService(
+                runs,
+                create(runs, provider),
+                provider.GetService<IHostApplicationLifetime>(),
+                provider.GetRequiredService<IOptions<HostOptions>>().Value.ShutdownTimeout
+            );
         });
     }
 
@@ -66,6 +76,10 @@ internal sealed class HandlerService(HandlerRuns runs, Func<Shutdown, Task> run,
         await runs.RequireHandlerAsync().ConfigureAwait(false);
         lifetime?.ApplicationStopping.Register(() => _draining.CancelAsync().Ignore());
         runs.Draining = _draining.Token;
+        if (shutdownTimeout != Timeout.InfiniteTimeSpan)
+        {
+            _draining.Token.Register(() => AbortLaterAsync().Ignore());
+        }
         _running = Background.Run(() => run(new(_draining.Token, _aborting.Token)));
     }
 
@@ -74,7 +88,7 @@ internal sealed class HandlerService(HandlerRuns runs, Func<Shutdown, Task> run,
         if (_running is not null)
         {
             await _draining.CancelAsync().ConfigureAwait(false);
-            await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            await _running.WaitAsync(cancellationToken).WaitAsync(_aborting.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             await _aborting.CancelAsync().ConfigureAwait(false);
             await _running
                 .WaitAsync(Grace, runs.Client.Time, CancellationToken.None)
@@ -91,6 +105,12 @@ internal sealed class HandlerService(HandlerRuns runs, Func<Shutdown, Task> run,
     {
         _draining.Cancel();
         _aborting.Cancel();
+    }
+
+    private async Task AbortLaterAsync()
+    {
+        await Task.Delay(shutdownTimeout * 2 / 3, runs.Client.Time, _aborting.Token).ConfigureAwait(false);
+        await _aborting.CancelAsync().ConfigureAwait(false);
     }
 }
 

@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Diagnostics.HealthChecks;
+using Microsoft.Extensions.Hosting;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.TestSupport;
 
@@ -117,6 +118,26 @@ public sealed class HostedConsumerTests(OutsideFixture outside) : IAsyncLifetime
 
         Task FailSometimes(Parcel parcel, CancellationToken stop) =>
             Interlocked.Increment(ref calls) % 7 == 0 ? throw new IOException() : Task.CompletedTask;
+    }
+
+    [Fact]
+    public async Task AHandlerThatDoesNotEnd_IsCancelled_WithoutTheHostsLimit()
+    {
+        await WriteAsync(0, "slow");
+        TaskCompletionSource<CancellationToken> begun = new(TaskCreationOptions.RunContinuationsAsynchronously);
+        await using TestApp app = await TestApp.StartAsync(outside, services =>
+            services
+                .Configure<HostOptions>(host => host.ShutdownTimeout = TimeSpan.FromMilliseconds(300))
+                .AddSingleton<ParcelHandler.Work>(
+                    (_, stop) => begun.TrySetResult(stop) ? new TaskCompletionSource().Task.WaitAsync(stop) : Task.CompletedTask
+                )
+                .AddConsumer<Parcel, ParcelHandler>(_parcels.Name, _parcels.Name)
+        );
+        CancellationToken handling = await begun.Task;
+
+        app.Get<IHostApplicationLifetime>().StopApplication();
+
+        await Poll.UntilAsync(() => handling.IsCancellationRequested);
     }
 
     [Fact]
