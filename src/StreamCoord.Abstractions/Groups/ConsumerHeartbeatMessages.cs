@@ -90,6 +90,10 @@ public sealed record ConsumerHeartbeatReply
     [Id(5)]
     public IReadOnlyList<TopicPartitions>? Assignment { get; init; }
 
+    /// <summary>How long a consumer stays a member without another heartbeat, in milliseconds; 0 from an older silo.</summary>
+    [Id(6)]
+    public int SessionTimeoutMs { get; init; }
+
     /// <summary>Creates an error response.</summary>
     public static ConsumerHeartbeatReply Refused(ErrorCode error, string message) => new() { Error = error, Message = message };
 }

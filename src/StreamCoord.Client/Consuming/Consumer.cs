@@ -254,6 +254,9 @@ public sealed class Consumer : IAsyncDisposable
         }
     }
 
+    /// <inheritdoc cref="GroupMembership.MayHaveExpired"/>
+    internal bool MayHaveExpired => _membership?.MayHaveExpired == true;
+
     private GroupOffsets Offsets =>
         _offsets
         ?? throw new InvalidOperationException(

@@ -90,11 +90,25 @@ internal sealed class ConsumerCursors(FetchLoop loop, long prefetchBytes) : IDis
             // The wait is limited, because the group does not wait indefinitely for a slow reader.
             await handedBack.WaitAsync(patience, time, cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         }
+        removed.ForEach(cursor => cursor.GiveUp());
         return removed;
     }
 
     /// <summary>Removes partitions without waiting, because other members may already own them.</summary>
-    public IReadOnlyList<PartitionCursor> Lose(IReadOnlyCollection<TopicPartition> partitions) => Remove(partitions).Removed;
+    public IReadOnlyList<PartitionCursor> Lose(IReadOnlyCollection<TopicPartition> partitions)
+    {
+        List<PartitionCursor> lost = Remove(partitions).Removed;
+        lost.ForEach(cursor => cursor.GiveUp());
+        lock (_gate)
+        {
+            // It may be in the middle of a revocation.
+            if (_inHand is { } inHand && partitions.Contains(inHand.Partition))
+            {
+                inHand.GiveUp();
+            }
+        }
+        return lost;
+    }
 
     /// <summary>The offsets that are processed but not committed.</summary>
     public static IReadOnlyList<OffsetToCommit> Processed(IEnumerable<PartitionCursor> cursors) =>

@@ -10,8 +10,9 @@ namespace StreamCoord.Client.Consuming;
 /// </summary>
 /// <remarks>
 /// A partition is revoked in this order: stop returning its records, wait for the reader, commit the processed offset, and only then notify
-/// the coordinator.
+/// the coordinator. Without a response from the coordinator, all partitions are lost when the <see cref="MemberLease"/> ends.
 /// </remarks>
+#pragma warning disable CA1001 // The loop disposes each lease.
 internal sealed class GroupMembership(
     ConsumerOptions options,
     GrainCalls calls,
@@ -20,6 +21,7 @@ internal sealed class GroupMembership(
     TopicIds names,
     ILogger logger
 )
+#pragma warning restore CA1001
 {
     private const int FirstBackoffMs = 50;
     private const int BackoffMsMax = 1_000;
@@ -45,6 +47,12 @@ internal sealed class GroupMembership(
 
     // Whether the next heartbeat must be a full one, with the subscription and the owned partitions.
     private bool _sendsFullState = true;
+
+    // Replaced whenever the member joins again. Null before the loop has begun.
+    private volatile MemberLease? _lease;
+
+    /// <summary>Whether other members may own this one's partitions by now.</summary>
+    public bool MayHaveExpired => _lease?.IsOver == true;
 
     private string GroupId => options.GroupId!;
 
@@ -120,7 +128,19 @@ internal sealed class GroupMembership(
         {
             while (true)
             {
-                await StepAsync(term, stop).ConfigureAwait(false);
+                using (MemberLease lease = _lease = new(calls.Time))
+                // The reader stops at once, although this loop may be waiting.
+                await using (lease.Ended.Register(() => cursors.Lose(Owned())).ConfigureAwait(false))
+                {
+                    while (await TryBeatAsync(lease, stop).ConfigureAwait(false))
+                    {
+                        await StepAsync(term).ConfigureAwait(false);
+                    }
+                }
+                // The member was removed from the group, or may have been.
+                cursors.Lose(Owned());
+                await term.AbandonAsync().ConfigureAwait(false);
+                LoseAll();
             }
         }
         finally
@@ -129,15 +149,8 @@ internal sealed class GroupMembership(
         }
     }
 
-    private async Task StepAsync(MemberTerm term, CancellationToken stop)
+    private async Task StepAsync(MemberTerm term)
     {
-        if (!await TryBeatAsync(stop).ConfigureAwait(false))
-        {
-            // The member was removed from the group and has lost all partitions.
-            await term.AbandonAsync().ConfigureAwait(false);
-            LoseAll();
-            return;
-        }
         if (_target is { } target && !term.IsMoving)
         {
             _target = null;
@@ -163,16 +176,23 @@ internal sealed class GroupMembership(
         }
     }
 
-    /// <summary>Sends a heartbeat, with retries. Returns false if the member is fenced or unknown.</summary>
-    private async Task<bool> TryBeatAsync(CancellationToken stop)
+    /// <summary>Sends a heartbeat, with retries. Returns false if the member is fenced or unknown, or its lease is over.</summary>
+    private async Task<bool> TryBeatAsync(MemberLease lease, CancellationToken stop)
     {
         var backoff = new Backoff(FirstBackoffMs, BackoffMsMax);
         while (true)
         {
-            ConsumerHeartbeatReply? reply = await AskAsync().ConfigureAwait(false);
+            long sentAt = calls.Time.GetTimestamp();
+            ConsumerHeartbeatReply? reply = lease.IsOver ? null : await AskAsync(lease.Ended).ConfigureAwait(false);
+            if (lease.IsOver)
+            {
+                ClientLog.MemberForgotten(logger, GroupId, "The coordinator has not responded within the session timeout.");
+                return false;
+            }
             switch (reply?.Error)
             {
                 case ErrorCode.None:
+                    lease.Renew(sentAt, reply.SessionTimeoutMs, reply.HeartbeatIntervalMs);
                     Take(reply);
                     return true;
                 case ErrorCode.FencedMemberEpoch or ErrorCode.UnknownMemberId:
@@ -189,14 +209,14 @@ internal sealed class GroupMembership(
     }
 
     // Not cancelled when the consumer closes: the response may carry the epoch that the final commit needs.
-    private async ValueTask<ConsumerHeartbeatReply?> AskAsync()
+    private async ValueTask<ConsumerHeartbeatReply?> AskAsync(CancellationToken expired)
     {
         calls.RequireServer();
         try
         {
-            return await calls.AttemptAsync(Group.ConsumerHeartbeat(Request()), 0, CancellationToken.None).ConfigureAwait(false);
+            return await calls.AttemptAsync(Group.ConsumerHeartbeat(Request()), 0, expired).ConfigureAwait(false);
         }
-        catch (Exception failure) when (GrainFailures.IsTransient(failure))
+        catch (Exception failure) when (GrainFailures.IsTransient(failure) || expired.IsCancellationRequested)
         {
             ClientLog.HeartbeatFailed(logger, GroupId, failure.Message);
             return null;
@@ -220,8 +240,8 @@ internal sealed class GroupMembership(
                 isJoining ? []
                 : sendsFullState ? names.ToIds(Owned())
                 : null,
-            ClientId = "streamcoord-client",
-            ClientHost = "/orleans",
+            ClientId = AppDomain.CurrentDomain.FriendlyName,
+            ClientHost = Environment.MachineName,
             RequiresMemberId = true,
         };
     }
@@ -284,7 +304,11 @@ internal sealed class GroupMembership(
         {
             stop.ThrowIfCancellationRequested();
             _owned.UnionWith(added);
-            cursors.Add([.. committed.Select(offset => (offset.Partition, offset.Offset, offset.LeaderEpoch))]);
+            // Otherwise they are lost with the others, and must not be read until then.
+            if (!MayHaveExpired)
+            {
+                cursors.Add([.. committed.Select(offset => (offset.Partition, offset.Offset, offset.LeaderEpoch))]);
+            }
         }
     }
 

@@ -23,6 +23,9 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
     // Fetches waiting for the reader, oldest first. Empty once the cursor is stopped.
     private readonly LinkedList<Prefetched> _fetched = [];
     private readonly CancellationTokenSource _stop = new();
+#pragma warning disable CA2213 // A handler may still use the token. It has no timer or handle.
+    private readonly CancellationTokenSource _givenUp = new();
+#pragma warning restore CA2213
 
     // Free fetch slots. A slot is held from before the fetch until the reader has finished its data.
     private readonly SemaphoreSlim _places = new(ReadyMax, ReadyMax);
@@ -55,6 +58,9 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
 
     /// <summary>Cancelled when the cursor is disposed.</summary>
     public CancellationToken Stopped => _stop.Token;
+
+    /// <summary>Cancelled when the consumer no longer waits for its reader, and another member may get the partition.</summary>
+    public CancellationToken GivenUp => _givenUp.Token;
 
     /// <summary>The offset of the next record to return, or <see cref="Offset.None"/>.</summary>
     public Offset Next
@@ -216,6 +222,9 @@ internal sealed class PartitionCursor(TopicPartition partition, Offset start, Pr
             _resumed = null;
         }
     }
+
+    /// <summary>Cancels <see cref="GivenUp"/>. Its callbacks run on another thread.</summary>
+    public void GiveUp() => _givenUp.CancelAsync().Ignore();
 
     /// <summary>Stops the cursor and discards its queued fetches.</summary>
     public void Dispose()

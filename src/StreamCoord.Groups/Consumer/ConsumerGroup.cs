@@ -274,6 +274,7 @@ public sealed class ConsumerGroup : IGroup
             MemberId = memberId,
             Epoch = after.Epoch,
             HeartbeatIntervalMs = times.HeartbeatIntervalMs,
+            SessionTimeoutMs = times.SessionTimeoutMs,
             Assignment = tells ? after.Assigned.ToTopics() : null,
         };
     }

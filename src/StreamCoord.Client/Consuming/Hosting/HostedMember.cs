@@ -102,7 +102,7 @@ internal sealed class HostedMember(
                 false
             );
             await consumer
-                .ConvertAsync((cursor, record, _) => HandleAsync(cursor, record, letters), turn.Token)
+                .ConvertAsync((cursor, record, _) => HandleAsync(consumer, cursor, record, letters), turn.Token)
                 .LongCountAsync(turn.Token)
                 .ConfigureAwait(false);
         }
@@ -113,15 +113,21 @@ internal sealed class HostedMember(
     }
 
     // Throws to leave the position at the record.
-    private async ValueTask<bool> HandleAsync(PartitionCursor cursor, ConsumedRecord record, LetterWriter letters)
+    private async ValueTask<bool> HandleAsync(Consumer consumer, PartitionCursor cursor, ConsumedRecord record, LetterWriter letters)
     {
         // The turn's token learns of a shutdown only later, on another thread.
         shutdown.Draining.ThrowIfCancellationRequested();
+        if (consumer.MayHaveExpired)
+        {
+            throw new OperationCanceledException();
+        }
+        using var stop = CancellationTokenSource.CreateLinkedTokenSource(cursor.GivenUp, shutdown.Aborting);
         // A cursor keeps its fetch, so after a failure it returns the same record.
         _failing.TryGetValue(cursor, out Failing? failing);
-        if (await runs.TryAsync(record, handler => call(handler, record, shutdown.Aborting)).ConfigureAwait(false) is { } failure)
+        if (await runs.TryAsync(record, handler => call(handler, record, stop.Token)).ConfigureAwait(false) is { } failure)
         {
-            // The shutdown may be the cause, so the record's next owner decides.
+            // The shutdown or the partition's loss may be the cause, so the record's next owner decides.
+            cursor.GivenUp.ThrowIfCancellationRequested();
             shutdown.Draining.ThrowIfCancellationRequested();
             failing ??= _failing.GetOrAdd(
                 cursor,

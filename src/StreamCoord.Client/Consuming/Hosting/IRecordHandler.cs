@@ -9,7 +9,7 @@ public interface IRecordHandler<in TValue>
     /// </summary>
     /// <param name="value">The record's value.</param>
     /// <param name="record">Its key, headers and position.</param>
-    /// <param name="cancellationToken">Cancelled if the host's time for shutting down is over.</param>
+    /// <param name="cancellationToken">Cancelled before another member can get the partition, and if a shutdown has waited long.</param>
     Task HandleAsync(TValue value, ConsumedRecord record, CancellationToken cancellationToken);
 
     /// <summary>Handles a record without a value. By default it is unreadable, so that no deletion goes unnoticed.</summary>
