@@ -6,6 +6,7 @@ using Microsoft.Extensions.Hosting;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Client.Calls;
+using StreamCoord.Client.Topics;
 
 namespace StreamCoord.Client;
 
@@ -45,16 +46,24 @@ public static class ClientHosting
             ));
             services.AddSingleton<IHostedService>(provider => provider.GetRequiredService<ClusterConnection>());
         }
-        services.AddSingleton(provider => new StreamCoordClient(
-            FindGrains(provider),
-            options,
-            provider.GetService<ILoggerFactory>(),
-            provider.GetRequiredService<TimeProvider>(),
-            provider.GetService<ClusterConnection>() is null ? provider.GetService<ILocalServer>() : null
-        )
-        {
-            Services = provider,
-        });
+        // After the connection, because hosted services stop in the reverse order.
+        services.TryAddSingleton(provider => new TopicShutdown(
+            provider.GetService<ClusterConnection>() is not null,
+            provider.GetRequiredService<TimeProvider>()
+        ));
+        services.AddSingleton<IHostedService>(provider => provider.GetRequiredService<TopicShutdown>());
+        services.AddSingleton(provider =>
+            provider.GetRequiredService<TopicShutdown>().Client = new StreamCoordClient(
+                FindGrains(provider),
+                options,
+                provider.GetService<ILoggerFactory>(),
+                provider.GetRequiredService<TimeProvider>(),
+                provider.GetService<ClusterConnection>() is null ? provider.GetService<ILocalServer>() : null
+            )
+            {
+                Services = provider,
+            }
+        );
         return services;
     }
 

@@ -24,8 +24,8 @@ public sealed class StreamCoordClient
     private readonly ILoggerFactory _logging;
     private readonly int _retryTimeoutMs;
 
-    // Never disposed. It does not linger, and each of its records has a caller that waits for it.
-    private readonly Lazy<Producer> _producer;
+    // It does not linger. Only a host closes it, and then replaces it.
+    private Lazy<Producer> _producer;
 
     /// <summary>Initializes a new instance.</summary>
     /// <param name="grains">A connected Orleans client or a silo's grain factory.</param>
@@ -58,7 +58,7 @@ public sealed class StreamCoordClient
         };
         (_logging, _retryTimeoutMs) = (logging ?? NullLoggerFactory.Instance, options.RetryTimeoutMs);
         _connections = new ZNodeConnections(_calls);
-        _producer = new(() => CreateProducer(new() { LingerMs = 0, RecordBytesMax = SharedRecordBytesMax }));
+        _producer = new(CreateSharedProducer);
         Topics = new TopicAdmin(_calls);
         Groups = new GroupAdmin(_calls);
         Cluster = new ClusterAdmin(_calls);
@@ -79,7 +79,7 @@ public sealed class StreamCoordClient
 
     internal TimeProvider Time => _calls.Time;
 
-    internal Producer SharedProducer => _producer.Value;
+    internal Producer SharedProducer => Volatile.Read(ref _producer).Value;
 
     /// <summary>The host's services, which have the registered serdes; null without a host.</summary>
     internal IServiceProvider? Services { get; init; }
@@ -162,6 +162,22 @@ public sealed class StreamCoordClient
     /// <summary>Creates a caller for another cluster's grains, with this client's timeouts.</summary>
     internal GrainCalls CallsOf(IGrainFactory grains) => new(grains, _calls.Time, _calls.AttemptTimeoutMs, _retryTimeoutMs);
 
+    /// <summary>Waits for the records that typed topics have been given so far.</summary>
+    internal Task FlushTopicsAsync(CancellationToken stop) =>
+        Volatile.Read(ref _producer) is { IsValueCreated: true } used ? used.Value.FlushAsync(stop) : Task.CompletedTask;
+
+    /// <summary>Ends those records: once the token is cancelled, the rest fails.</summary>
+    internal async Task CloseTopicsAsync(CancellationToken patience)
+    {
+        if (
+            Interlocked.Exchange(ref _producer, new(CreateSharedProducer)) is { IsValueCreated: true } used
+            && !await used.Value.CloseAsync(patience).ConfigureAwait(false)
+        )
+        {
+            ClientLog.SendsAbandoned(_logging.CreateLogger<Producer>());
+        }
+    }
+
     internal static void RequireTopicName(string name)
     {
         if (TopicName.Check(name) is { } problem)
@@ -177,4 +193,6 @@ public sealed class StreamCoordClient
             throw new OptionsValidationException(options.Name, options, [$"{options.Name}: {problem}"]);
         }
     }
+
+    private Producer CreateSharedProducer() => CreateProducer(new() { LingerMs = 0, RecordBytesMax = SharedRecordBytesMax });
 }

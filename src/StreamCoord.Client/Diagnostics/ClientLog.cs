@@ -80,4 +80,7 @@ internal static partial class ClientLog
 
     [LoggerMessage(24, LogLevel.Warning, "{Partition} was truncated to offset {To}. The consumer goes back there from offset {From}.")]
     public static partial void RecordsReplaced(ILogger logger, TopicPartition partition, Offset to, Offset from);
+
+    [LoggerMessage(25, LogLevel.Warning, "The host has stopped before all records of typed topics were delivered. Their calls fail.")]
+    public static partial void SendsAbandoned(ILogger logger);
 }

@@ -6,6 +6,14 @@ namespace StreamCoord.Client.Diagnostics;
 /// <summary>Creates the send span of a record. Stateless.</summary>
 internal static class ProducerTracing
 {
+    /// <summary>Traces a record that will be buffered later, when the caller's span may have ended.</summary>
+    public static OutgoingRecord Trace(string topic, in OutgoingRecord record)
+    {
+        RecordHeader[]? traced = Begin(topic, record, out Activity? activity);
+        activity?.Dispose();
+        return traced is null ? record : record with { Headers = traced };
+    }
+
     /// <summary>
     /// Starts the span if there is a listener. Returns the record's headers with the span's or the caller's trace context added, or null if
     /// they need no change.

@@ -53,6 +53,7 @@ internal sealed class PartitionSender(
     /// <param name="headers">Its headers.</param>
     /// <param name="sizeBytes">An upper bound of the record's encoded size.</param>
     /// <param name="batchBytesMax">The size at which a batch is full.</param>
+    /// <param name="calledAt">The timestamp of a call that has waited. The batch's deadline then counts from it.</param>
     /// <param name="creditBytes">Memory that the caller has already reserved. The unused part remains the caller's.</param>
     /// <param name="delivery">The delivery result.</param>
     /// <returns>0 if the record was added; otherwise the number of bytes to reserve before retrying.</returns>
@@ -62,6 +63,7 @@ internal sealed class PartitionSender(
         ReadOnlySpan<RecordHeader> headers,
         int sizeBytes,
         int batchBytesMax,
+        long? calledAt,
         ref long creditBytes,
         out Delivery delivery
     )
@@ -74,6 +76,7 @@ internal sealed class PartitionSender(
                 return missingBytes;
             }
             ProducerBatch open = _open!;
+            open.Started = Math.Min(open.Started, calledAt ?? long.MaxValue);
             delivery = open.Add(record, timestampMs, headers);
             if (open.RecordCount == 1)
             {
@@ -92,7 +95,7 @@ internal sealed class PartitionSender(
     /// it before its next write. The delivery is that of the last record.
     /// </summary>
     /// <returns>0 if the records were added; otherwise the number of bytes to reserve before retrying.</returns>
-    public long TryTake(ConditionalWrite write, int batchBytesMax, ref long creditBytes, out Delivery delivery)
+    public long TryTake(ConditionalWrite write, int batchBytesMax, long? calledAt, ref long creditBytes, out Delivery delivery)
     {
         delivery = default;
         lock (_gate)
@@ -102,6 +105,7 @@ internal sealed class PartitionSender(
                 return missingBytes;
             }
             ProducerBatch open = _open!;
+            open.Started = Math.Min(open.Started, calledAt ?? long.MaxValue);
             open.ConditionalCalls.Add(new(open.RecordCount, write.Records.Length, write.Origin));
             foreach (OutgoingRecord record in write.Records)
             {

@@ -22,22 +22,25 @@ namespace StreamCoord.Client;
 /// <see cref="StreamCoordClient.CreateProducer"/>.
 /// </summary>
 /// <remarks>
-/// Owns its buffer and senders. Safe for concurrent use, except that only one caller may begin and end transactions. One caller's records
-/// to one partition keep their order. <see cref="ProducerOptions.Acks"/> determines the durability of a delivered record. Pending records
-/// never use more than <see cref="ProducerOptions.BufferBytes"/>.
+/// Owns its buffer and senders. Safe for concurrent use, except that only one caller may begin and end transactions. The records of a
+/// partition have the order of their calls, awaited or not. <see cref="ProducerOptions.Acks"/> determines the durability of a delivered
+/// record. Buffered records never use more than <see cref="ProducerOptions.BufferBytes"/>.
 /// </remarks>
 public sealed class Producer : IAsyncDisposable
 {
+    /// <summary>How much the sends that wait for the buffer may hold, as in librdkafka's queue, if the heap allows it.</summary>
+    private const long WaitingBytesMax = 1L << 30;
+
     private readonly ProducerOptions _options;
     private readonly GrainCalls _calls;
     private readonly SenderContext _context;
     private readonly BufferBudget _budget;
     private readonly TransactionLine? _transactions;
     private readonly CancellationTokenSource _closing = new();
-    private readonly ConcurrentDictionary<string, TopicWriter> _topics = new();
 
-    // Serializes metadata lookups and writes to _topics.
-    private readonly SemaphoreSlim _topicGate = new(1, 1);
+    // Only the server of a topic's line in _waiting writes its entry.
+    private readonly ConcurrentDictionary<string, TopicWriter> _topics = new();
+    private readonly SendQueue _waiting;
     private readonly StartedCalls _started = new();
     private volatile bool _isClosed;
 
@@ -48,6 +51,12 @@ public sealed class Producer : IAsyncDisposable
     {
         (_options, _calls) = (options, calls);
         _budget = new BufferBudget(options.BufferBytes);
+        _waiting = new(
+            Math.Max(
+                2 * Math.Min(options.BufferBytes, WaitingBytesMax),
+                Math.Min(WaitingBytesMax, GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 4)
+            )
+        );
         _transactions = options.TransactionalId is { } id ? new TransactionLine(calls, id, options.TransactionTimeoutMs) : null;
         _context = new SenderContext(
             options,
@@ -63,8 +72,8 @@ public sealed class Producer : IAsyncDisposable
     public long FreeBufferBytes => _budget.FreeBytes;
 
     /// <summary>
-    /// Adds a record to the send buffer. Usually completes immediately, but waits if the buffer is full. The returned
-    /// <see cref="Delivery"/> reports the result.
+    /// Adds a record to the send buffer, after those of all earlier calls. Usually completes immediately, but waits if the buffer is full.
+    /// The returned <see cref="Delivery"/> reports the result.
     /// </summary>
     /// <param name="topic">The topic.</param>
     /// <param name="record">The record. Its memory can be reused once the call completes.</param>
@@ -72,20 +81,15 @@ public sealed class Producer : IAsyncDisposable
     /// <exception cref="StreamCoordException">
     /// There is no such topic or partition, the record is too large, or there is no transaction open.
     /// </exception>
+    /// <exception cref="DeliveryFailedException">The record has waited too long, or too many others are waiting.</exception>
     /// <exception cref="ObjectDisposedException">The producer is closed.</exception>
     public ValueTask<Delivery> SendAsync(string topic, in OutgoingRecord record, CancellationToken cancellationToken = default)
     {
         // Another thread may commit between the check of the transaction and the batch.
         using StartedCalls.Call call = _transactions is null ? default : _started.Begin();
-        long creditBytes = 0;
-        return
-            !cancellationToken.IsCancellationRequested
-            && !_isCommitting
-            && _topics.TryGetValue(topic, out TopicWriter? writer)
-            && !writer.IsStale
-            && TryTake(writer, record, ref creditBytes, out Delivery delivery) == 0
+        return FindReady(topic, write: null, cancellationToken) is { } writer && TryTake(writer, record, out Delivery delivery) == 0
             ? new(delivery)
-            : SendSlowlyAsync(topic, record, write: null, cancellationToken);
+            : WaitInLineAsync(topic, record, write: null, cancellationToken);
     }
 
     /// <summary>Sends a record and waits for its delivery. Use <see cref="SendAsync"/> to have many records in flight.</summary>
@@ -237,33 +241,33 @@ public sealed class Producer : IAsyncDisposable
     /// Closes the producer: aborts an open transaction, sends buffered records and waits for them for up to
     /// <see cref="ProducerOptions.DeliveryTimeoutMs"/>.
     /// </summary>
-    public async ValueTask DisposeAsync()
+    public async ValueTask DisposeAsync() => await CloseAsync(CancellationToken.None).ConfigureAwait(false);
+
+    /// <summary>Closes the producer. Once the token is cancelled, what is left fails. Returns false if anything was left.</summary>
+    internal async Task<bool> CloseAsync(CancellationToken patience)
     {
         if (_isClosed)
         {
-            return;
+            return true;
         }
         _isClosed = true;
         if (_transactions is { Stage: TransactionStage.Open })
         {
             await using ProducerTransaction open = new(this);
         }
-        await FlushAsync().ConfigureAwait(false);
+        Task flushing = FlushAsync(CancellationToken.None);
+        await flushing.WaitAsync(patience).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        bool isFlushed = flushing.IsCompleted;
+        Abandon("The producer was closed before the record was sent.");
         await _closing.CancelAsync().ConfigureAwait(false);
+        await flushing.ConfigureAwait(false);
         foreach (PartitionSender sender in AllSenders())
         {
-            sender.Abandon(
-                new BatchFailure(
-                    ErrorCode.OperationNotAttempted,
-                    "The producer was closed before the record was sent.",
-                    MayBeWritten: false
-                )
-            );
             sender.Dispose();
         }
         (_context.Identities as IDisposable)?.Dispose();
-        _topicGate.Dispose();
         _closing.Dispose();
+        return isFlushed;
     }
 
     internal async Task SendOffsetsAsync(
@@ -328,10 +332,7 @@ public sealed class Producer : IAsyncDisposable
     {
         if (Transactions.TryAbandon())
         {
-            foreach (PartitionSender sender in AllSenders())
-            {
-                sender.Abandon(new BatchFailure(ErrorCode.OperationNotAttempted, "The transaction was aborted.", MayBeWritten: false));
-            }
+            Abandon("The transaction was aborted.");
         }
         await FlushAsync(cancellationToken).ConfigureAwait(false);
         await Transactions.AbortAsync(cancellationToken).ConfigureAwait(false);
@@ -344,7 +345,20 @@ public sealed class Producer : IAsyncDisposable
                 + $"Set {nameof(ProducerOptions)}.{nameof(ProducerOptions.TransactionalId)} to enable transactions."
         );
 
+    private long NowMs => _calls.Time.GetUtcNow().ToUnixTimeMilliseconds();
+
     private IEnumerable<PartitionSender> AllSenders() => _topics.Values.SelectMany(topic => topic.Senders);
+
+    // Fails all records that are not in flight.
+    private void Abandon(string reason)
+    {
+        var failure = new BatchFailure(ErrorCode.OperationNotAttempted, reason, MayBeWritten: false);
+        _waiting.FailAll(failure);
+        foreach (PartitionSender sender in AllSenders())
+        {
+            sender.Abandon(failure);
+        }
+    }
 
     private async Task<string?> LeaveToTreeAsync(CancellationToken cancellationToken)
     {
@@ -371,12 +385,6 @@ public sealed class Producer : IAsyncDisposable
         }
     }
 
-    private void RequireOpen()
-    {
-        ObjectDisposedException.ThrowIf(_isClosed, this);
-        _transactions?.RequireOpen();
-    }
-
     // Ends the linger time without closing the batches: under memory pressure, many small batches would prolong the shortage.
     private void HurryAll()
     {
@@ -386,25 +394,49 @@ public sealed class Producer : IAsyncDisposable
         }
     }
 
+    // Returns the topic's writer if a send need not wait in line.
+    private TopicWriter? FindReady(string topic, ConditionalWrite? write, CancellationToken cancellationToken) =>
+        !cancellationToken.IsCancellationRequested
+        && !_isCommitting
+        && _topics.TryGetValue(topic, out TopicWriter? writer)
+        && IsCurrent(writer, write)
+        && !_waiting.Has(topic)
+            ? _isClosed
+                ? throw new ObjectDisposedException(GetType().FullName)
+                : writer
+            : null;
+
     // Returns 0 if the record was buffered; otherwise the number of bytes needed.
-    private long TryTake(TopicWriter writer, in OutgoingRecord record, ref long creditBytes, out Delivery delivery)
+    private long TryTake(TopicWriter writer, in OutgoingRecord record, out Delivery delivery)
     {
-        RequireOpen();
+        long creditBytes = 0;
+        _transactions?.RequireOpen();
         RecordHeader[]? traced = ProducerTracing.Begin(writer.Name, record, out Activity? activity);
         using (activity)
         {
             ReadOnlySpan<RecordHeader> headers = traced ?? record.Headers.Span;
             long sizeBytes = RecordSize.Max(record, headers);
             RequireFit(sizeBytes, 1);
-            long timestampMs = record.TimestampMs ?? _calls.Time.GetUtcNow().ToUnixTimeMilliseconds();
-            return writer.TryTake(record, timestampMs, headers, (int)sizeBytes, ref creditBytes, out delivery);
+            long timestampMs = record.TimestampMs ?? NowMs;
+            return writer.TryTake(record, timestampMs, headers, (int)sizeBytes, calledAt: null, ref creditBytes, out delivery);
         }
     }
 
-    private long TryTake(TopicWriter writer, ConditionalWrite write, ref long creditBytes, out Delivery delivery)
+    private long TryTake(WaitingSend send, ref long creditBytes, out Delivery delivery)
     {
-        RequireOpen();
-        return writer.TryTake(write, ref creditBytes, out delivery);
+        (TopicWriter writer, OutgoingRecord record) = (_topics[send.Topic], send.Record);
+        _transactions?.RequireOpen();
+        return send.Write is { } write
+            ? writer.TryTake(write, send.CalledAt, ref creditBytes, out delivery)
+            : writer.TryTake(
+                record,
+                record.TimestampMs!.Value,
+                record.Headers.Span,
+                (int)send.SizeBytes,
+                send.CalledAt,
+                ref creditBytes,
+                out delivery
+            );
     }
 
     private void RequireFit(long sizeBytes, int recordCount)
@@ -440,14 +472,29 @@ public sealed class Producer : IAsyncDisposable
                     + $"{nameof(ProducerOptions.Acks)} to {nameof(RequiredAcks.All)}."
             );
         }
-        var write = ConditionalWrite.Of(topic, records, condition, origin, _calls.Time.GetUtcNow().ToUnixTimeMilliseconds());
+        var write = ConditionalWrite.Of(topic, records, condition, origin, NowMs);
         RequireFit(write.SizeBytes, records.Length);
-        Delivery delivery = await SendSlowlyAsync(topic, default, write, cancellationToken).ConfigureAwait(false);
+        Delivery delivery = await SendIfAsync(topic, write, cancellationToken).ConfigureAwait(false);
         return await delivery.WaitAsync(cancellationToken).ConfigureAwait(false);
     }
 
-    // Buffers the conditional write if there is one, and otherwise the record.
-    private async ValueTask<Delivery> SendSlowlyAsync(
+    private static bool IsCurrent(TopicWriter writer, ConditionalWrite? write) =>
+        !writer.IsStale && (write is null || writer.IsReadyFor(write));
+
+    private ValueTask<Delivery> SendIfAsync(string topic, ConditionalWrite write, CancellationToken cancellationToken)
+    {
+        using StartedCalls.Call call = _transactions is null ? default : _started.Begin();
+        _transactions?.RequireOpen();
+        long creditBytes = 0;
+        return
+            FindReady(topic, write, cancellationToken) is { } writer
+            && writer.TryTake(write, calledAt: null, ref creditBytes, out Delivery delivery) == 0
+            ? new(delivery)
+            : WaitInLineAsync(topic, default, write, cancellationToken);
+    }
+
+    // Takes its place before it returns. Buffers the conditional write if there is one, and otherwise the record.
+    private async ValueTask<Delivery> WaitInLineAsync(
         string topic,
         OutgoingRecord record,
         ConditionalWrite? write,
@@ -456,75 +503,118 @@ public sealed class Producer : IAsyncDisposable
     {
         using StartedCalls.Call call = _started.Begin();
         RequireNoCommit();
-        (long creditBytes, bool hasWaited) = (0, false);
+        ObjectDisposedException.ThrowIf(_isClosed, this);
+        _transactions?.RequireOpen();
+        cancellationToken.ThrowIfCancellationRequested();
+        record = write is null ? ProducerTracing.Trace(topic, record) with { TimestampMs = record.TimestampMs ?? NowMs } : record;
+        var send = new WaitingSend(
+            topic,
+            record,
+            write,
+            write?.SizeBytes ?? RecordSize.Max(record, record.Headers.Span),
+            _calls.Time.GetTimestamp()
+        );
+        RequireFit(send.SizeBytes, 1);
         try
         {
-            while (true)
+            if (_waiting.Add(send))
             {
-                RequireOpen();
-                cancellationToken.ThrowIfCancellationRequested();
-                if (!_topics.TryGetValue(topic, out TopicWriter? writer) || !IsCurrent(writer, write))
-                {
-                    RequireFit(write?.SizeBytes ?? RecordSize.Max(record, record.Headers.Span), 1);
-                    hasWaited = true;
-                    writer = await FindTopicAsync(topic, write, cancellationToken).ConfigureAwait(false);
-                }
-                long neededBytes = write is null
-                    ? TryTake(writer, record, ref creditBytes, out Delivery delivery)
-                    : TryTake(writer, write, ref creditBytes, out delivery);
-                // Lingering batches hold the memory that this call or another needs.
-                if (neededBytes > 0 || (hasWaited && _budget.IsAwaited))
-                {
-                    HurryAll();
-                }
-                if (neededBytes == 0)
-                {
-                    return delivery;
-                }
-                _budget.Return(creditBytes);
-                (creditBytes, hasWaited) = (0, true);
-                await _budget.TakeAsync(neededBytes, cancellationToken).ConfigureAwait(false);
-                creditBytes = neededBytes;
+                Background.Run(() => ServeLineAsync(topic)).Ignore();
             }
+            await ((Task)send.Task)
+                .WaitAsync(TimeSpan.FromMilliseconds(_options.DeliveryTimeoutMs), _calls.Time, cancellationToken)
+                .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!send.Task.IsCompleted)
+            {
+                _waiting.Fail(send, obstacle =>
+                    cancellationToken.IsCancellationRequested ? new OperationCanceledException(cancellationToken) : Expired(topic, obstacle)
+                );
+            }
+            return await send.Task.ConfigureAwait(false);
         }
         // The caller may never await this call, and would commit without the record. It knows of a cancellation before its commit.
-        catch (Exception failure) when (hasWaited && (failure is not OperationCanceledException || _isCommitting))
+        catch (Exception failure) when (failure is not OperationCanceledException || _isCommitting)
         {
             _transactions?.Fail(failure);
             throw;
         }
-        finally
+    }
+
+    private DeliveryFailedException Expired(string topic, Exception? obstacle) =>
+        new(
+            ErrorCode.RequestTimedOut,
+            $"A record for topic '{topic}' was not sent within {_options.DeliveryTimeoutMs} ms. "
+                + ((obstacle as StreamCoordException)?.Detail ?? "Check that a silo is reachable, and that it keeps up with the producer."),
+            mayBeWritten: false,
+            obstacle
+        );
+
+    private async Task ServeLineAsync(string topic)
+    {
+        var backoff = new Backoff(20, 1_000);
+        SendQueue.Taker take = TryTake;
+        long creditBytes = 0;
+        while (_waiting.FindFirst(topic) is { } send)
+        {
+            try
+            {
+                if (
+                    (!_topics.TryGetValue(topic, out TopicWriter? writer) || !IsCurrent(writer, send.Write))
+                    && !await TryFindTopicAsync(topic, mayCreate: _options.CreatesTopics && send.Write is null).ConfigureAwait(false)
+                )
+                {
+                    await backoff.WaitAsync(_calls.Time, _context.Closing).ConfigureAwait(false);
+                    continue;
+                }
+                long neededBytes = _waiting.Offer(send, take, ref creditBytes);
+                ReturnCredit();
+                // Lingering batches hold the memory that this line or another needs.
+                if (neededBytes > 0 || _budget.IsAwaited)
+                {
+                    HurryAll();
+                }
+                if (neededBytes > 0)
+                {
+                    await _budget.TakeAsync(neededBytes, _context.Closing).ConfigureAwait(false);
+                    creditBytes = neededBytes;
+                }
+            }
+#pragma warning disable CA1031 // The send's caller gets every failure.
+            catch (Exception failure)
+#pragma warning restore CA1031
+            {
+                ReturnCredit();
+                _waiting.Fail(send, _ => failure);
+            }
+        }
+        ReturnCredit();
+
+        void ReturnCredit()
         {
             if (creditBytes > 0)
             {
                 _budget.Return(creditBytes);
+                creditBytes = 0;
             }
         }
     }
 
-    private static bool IsCurrent(TopicWriter writer, ConditionalWrite? write) =>
-        !writer.IsStale && (write is null || writer.IsReadyFor(write));
-
-    private async Task<TopicWriter> FindTopicAsync(string topic, ConditionalWrite? write, CancellationToken cancellationToken)
+    // Returns false if the cluster may respond later. Each send's own deadline ends its wait.
+    private async Task<bool> TryFindTopicAsync(string topic, bool mayCreate)
     {
-        await _topicGate.WaitAsync(cancellationToken).ConfigureAwait(false);
+        TopicReply reply;
         try
         {
-            if (_topics.TryGetValue(topic, out TopicWriter? known) && IsCurrent(known, write))
-            {
-                return known;
-            }
-            RequireOpen();
-            TopicReply reply = TopicName.Check(topic) is { } problem
+            reply = TopicName.Check(topic) is { } problem
                 ? TopicReply.Refused(ErrorCode.InvalidTopicException, problem)
                 : await _calls
                     .AskAsync(
                         grains =>
-                            _options.CreatesTopics && write is null
+                            mayCreate
                                 ? grains.GetGrain<ITopicGrain>(topic).DescribeOrCreate()
                                 : grains.GetGrain<ITopicGrain>(topic).Describe(),
                         found => found.Error,
-                        cancellationToken
+                        _context.Closing
                     )
                     .ConfigureAwait(false);
             GrainCalls.Require(
@@ -533,17 +623,21 @@ public sealed class Producer : IAsyncDisposable
                     ? $"A producer needs Write on topic '{topic}'. {reply.Message}"
                     : reply.Message
             );
-            KnownTopic found = KnownTopic.Of(reply);
-            if (known is not null)
-            {
-                known.Update(found);
-                return known;
-            }
-            return _topics.GetOrAdd(topic, new TopicWriter(found, _context, (uint)(_calls.NewId().GetHashCode() & int.MaxValue)));
         }
-        finally
+        catch (StreamCoordException failure) when (failure.IsRetriable)
         {
-            _topicGate.Release();
+            _waiting.NoteObstacle(topic, failure);
+            return false;
         }
+        _waiting.NoteObstacle(topic, null);
+        if (_topics.TryGetValue(topic, out TopicWriter? known))
+        {
+            known.Update(KnownTopic.Of(reply));
+        }
+        else
+        {
+            _topics[topic] = new TopicWriter(KnownTopic.Of(reply), _context, (uint)(_calls.NewId().GetHashCode() & int.MaxValue));
+        }
+        return true;
     }
 }

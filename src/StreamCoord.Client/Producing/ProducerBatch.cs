@@ -17,8 +17,8 @@ internal sealed class ProducerBatch(CompressionCodec codec, int? level) : IDispo
     /// <summary>The buffer memory reserved for this batch, in bytes.</summary>
     public long TakenBytes { get; set; }
 
-    /// <summary>The clock's timestamp when the batch was opened.</summary>
-    public long Started { get; private set; }
+    /// <summary>The clock's timestamp of its oldest call.</summary>
+    public long Started { get; set; }
 
     /// <summary>The records of each conditional call, in order.</summary>
     public List<ConditionalCall> ConditionalCalls { get; } = [];

@@ -58,7 +58,7 @@ public sealed class ProducerOptions
     public int? CompressionLevel { get; set; }
 
     /// <summary>
-    /// The time allowed for delivering a batch, measured from its first record, in milliseconds, at least 1. Default 120 s, as in Kafka.
+    /// The time allowed for delivering a record, measured from its call, in milliseconds, at least 1. Default 120 s, as in Kafka.
     /// </summary>
     public int DeliveryTimeoutMs { get; set; } = 120_000;
 

@@ -57,6 +57,7 @@ internal sealed class TopicWriter
         long timestampMs,
         ReadOnlySpan<RecordHeader> headers,
         int sizeBytes,
+        long? calledAt,
         ref long creditBytes,
         out Delivery delivery
     )
@@ -72,6 +73,7 @@ internal sealed class TopicWriter
                 headers,
                 sizeBytes,
                 Math.Min(_context.Options.BatchBytes, topic.BatchBytesMax),
+                calledAt,
                 ref creditBytes,
                 out delivery
             );
@@ -80,7 +82,7 @@ internal sealed class TopicWriter
     /// <summary>Buffers a conditional call if memory is available. Returns 0, or else the number of bytes to reserve.</summary>
     /// <exception cref="StreamCoordException">The topic has no key index or no such partition, or the records are too large.</exception>
     /// <exception cref="ArgumentException">The partition is not determined.</exception>
-    public long TryTake(ConditionalWrite write, ref long creditBytes, out Delivery delivery)
+    public long TryTake(ConditionalWrite write, long? calledAt, ref long creditBytes, out Delivery delivery)
     {
         KnownTopic topic = Volatile.Read(ref _topic);
         if (!topic.HasKeyIndex)
@@ -91,7 +93,7 @@ internal sealed class TopicWriter
         RequireFit(topic, write.SizeBytes, write.Records.Length);
         PartitionSender[] senders = Volatile.Read(ref _senders);
         return senders[Choose(write, topic.PartitionCount)]
-            .TryTake(write, Math.Min(_context.Options.BatchBytes, topic.BatchBytesMax), ref creditBytes, out delivery);
+            .TryTake(write, Math.Min(_context.Options.BatchBytes, topic.BatchBytesMax), calledAt, ref creditBytes, out delivery);
     }
 
     /// <summary>Whether the metadata has the key index and the partition that a write needs. If not, it may be out of date.</summary>

@@ -23,10 +23,6 @@ public sealed class Topic<TKey, TValue>
     private readonly ISerde<TKey> _keys;
     private readonly ISerde<TValue> _values;
 
-    // Guards _buffering, which completes when the producer has taken or refused the records of all calls so far.
-    private readonly Lock _gate = new();
-    private Task _buffering = Task.CompletedTask;
-
     internal Topic(StreamCoordClient client, string name, ISerde<TKey> keys, ISerde<TValue> values) =>
         (_client, Name, _keys, _values) = (client, name, keys, values);
 
@@ -43,11 +39,8 @@ public sealed class Topic<TKey, TValue>
         ProduceAsync(new OutgoingRecord { Value = Write(_values, value) }, cancellationToken);
 
     /// <summary>Writes a record of <see cref="Serialize"/> to which you have added headers, a timestamp or a delay.</summary>
-    public async ValueTask<DeliveryReport> ProduceAsync(OutgoingRecord record, CancellationToken cancellationToken = default)
-    {
-        Delivery delivery = await SendInOrderAsync(record, cancellationToken).ConfigureAwait(false);
-        return await delivery.WaitAsync(cancellationToken).ConfigureAwait(false);
-    }
+    public ValueTask<DeliveryReport> ProduceAsync(OutgoingRecord record, CancellationToken cancellationToken = default) =>
+        _client.SharedProducer.ProduceAsync(Name, record, cancellationToken);
 
     /// <summary>Writes a record if <paramref name="lastSeen"/> is still its key's last. For null, the key must have no value.</summary>
     /// <exception cref="AppendConflictException">Another writer was faster. Nothing was written.</exception>
@@ -98,30 +91,6 @@ public sealed class Topic<TKey, TValue>
         buffer.ResetWrittenCount();
         _buffer = buffer.Capacity <= KeptBufferBytesMax ? buffer : null;
         return bytes;
-    }
-
-    // The producer lets a record overtake those that wait for metadata or for buffer space.
-    private Task<Delivery> SendInOrderAsync(OutgoingRecord record, CancellationToken stop)
-    {
-        lock (_gate)
-        {
-            Task<Delivery> sending = SendAfterAsync(_buffering, record, stop);
-            _buffering = AwaitBothAsync(_buffering, sending);
-            return sending;
-        }
-
-        // A cancelled call can end before the earlier ones.
-        static async Task AwaitBothAsync(Task earlier, Task sending)
-        {
-            await sending.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            await earlier.ConfigureAwait(false);
-        }
-    }
-
-    private async Task<Delivery> SendAfterAsync(Task earlier, OutgoingRecord record, CancellationToken stop)
-    {
-        await earlier.WaitAsync(stop).ConfigureAwait(false);
-        return await _client.SharedProducer.SendAsync(Name, record, stop).ConfigureAwait(false);
     }
 
     private async ValueTask<TypedRecord<TKey, TValue>> DeserializeAfterAsync(Task pending, ConsumedRecord record, CancellationToken stop)

@@ -11,6 +11,46 @@ public sealed class UnawaitedSendTests(OutsideFixture outside)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
+    public async Task TheyKeepTheOrderOfTheirCalls_AndADisposalSendsThem()
+    {
+        const int Many = 3_000;
+        string topic = await outside.CreateTopicAsync();
+        Task<Delivery[]> sends;
+        await using (Producer producer = CreateProducer(transactionalId: null))
+        {
+            // A small record would fit into the buffer before a large one that waits.
+            sends = Task.WhenAll(
+                Enumerable.Range(0, Many).Select(i => producer.SendAsync(topic, OutgoingRecord.Of(null, Mixed(i)), Stop).AsTask())
+            );
+        }
+
+        Assert.All(await sends, delivery => Assert.True(delivery.IsSettled));
+        Assert.Equal(Enumerable.Range(0, Many).Select(Mixed), await outside.Client.ReadValuesAsync(topic, Many));
+
+        static string Mixed(int number) => $"{number}".PadRight(number % 10 == 0 ? 1_500 : 1, '.');
+    }
+
+    [Fact]
+    public async Task AHostThatStops_SendsThoseOfItsTypedTopics_InOrder()
+    {
+        const int Many = 1_000;
+        string topic = await outside.CreateTopicAsync();
+        Task sends;
+        await using (var app = new TestApp(services => services.AddStreamCoordClient(outside.Silo.Gateway)))
+        {
+            await app.StartAsync();
+            sends = Task.WhenAll(
+                Enumerable
+                    .Range(0, Many)
+                    .Select(i => app.Host.Client().Topic<string, string>(topic).ProduceAsync("k", $"{i}", Stop).AsTask())
+            );
+        }
+
+        await sends;
+        Assert.Equal(Enumerable.Range(0, Many).Select(i => $"{i}"), await outside.Client.ReadValuesAsync(topic, Many));
+    }
+
+    [Fact]
     public async Task AFlush_WaitsForThem()
     {
         string topic = await outside.CreateTopicAsync();
@@ -43,7 +83,7 @@ public sealed class UnawaitedSendTests(OutsideFixture outside)
 
         Assert.Equal(ErrorCode.InvalidTxnState, (await Assert.ThrowsAsync<StreamCoordException>(() => late)).Code);
         List<string?> read = await outside.Client.ReadValuesAsync(topic, Count, isolation: IsolationLevel.ReadCommitted);
-        Assert.Equal(Enumerable.Range(0, Count).Select(ValueOf), read.Order());
+        Assert.Equal(Enumerable.Range(0, Count).Select(ValueOf), read);
     }
 
     [Fact]
