@@ -198,6 +198,39 @@ public sealed class IncrementalBackupTests : IDisposable
     }
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task AnInterruptedBackup_KeepsItsUploads_AndOutlivesATopicsDeletion()
+    {
+        await using (Site site = await StartAsync())
+        {
+            await site.RunAsync("topics create orders");
+            await site.RunAsync("topics create doomed");
+            await site.WriteAsync("orders", $"a{Large}");
+            await site.WriteAsync("doomed", "b");
+            // A file in place of its folder holds up this partition.
+            string folder = $"{(await site.Server.Client.Topics.FindAsync("doomed", Stop))!.TopicId}-0";
+            await File.WriteAllTextAsync(
+                Path.Combine(Directory.GetDirectories(Target, "objects-*").Single(), "partitions", folder),
+                "",
+                Stop
+            );
+            _clock.Set(TimeSpan.FromDays(1));
+            await Poll.ForAsync(() => site.RunAsync("znodes get /streamcoord/backup_schedule"), read => read.Contains("\"draft\":{"));
+        }
+        string uploaded = Assert.Single(LargeObjects());
+        string[] before = Stored("*.batches");
+
+        await using Site next = await StartAsync(sweepsAll: false);
+        await Poll.UntilAsync(() => Stored("*.batches").Except(before).Any());
+        await next.RunAsync("topics delete doomed");
+        _number++;
+        await AwaitBackupAsync(next);
+
+        Assert.Equal([uploaded], LargeObjects());
+        await using Site restored = await RestoreAsync(Target);
+        Assert.Equal(("orders\n", $"0:a{Large}"), (await restored.RunAsync("topics list"), await restored.ReadAsync("orders")));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ATableInTheDataDirectory_ReturnsWithRowsThatTheLogNoLongerHas()
     {
         await using Site site = await StartAsync();
@@ -336,12 +369,12 @@ public sealed class IncrementalBackupTests : IDisposable
 
     private IEnumerable<string> LargeObjects() => Stored("*.batches").Where(path => new FileInfo(path).Length > Large.Length);
 
-    private async Task<Site> StartAsync()
+    private async Task<Site> StartAsync(bool sweepsAll = true)
     {
         var options = new StreamCoordServerOptions { DataDirectory = _files.Combine("data"), TimeProvider = _clock };
         _settings.ToList().ForEach(options.Settings.Add);
         Site site = await Site.StartAsync(options);
-        await AwaitBackupAsync(site);
+        await AwaitBackupAsync(site, sweepsAll);
         return site;
     }
 
