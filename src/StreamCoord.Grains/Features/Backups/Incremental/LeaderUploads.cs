@@ -7,7 +7,7 @@ using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Backups;
 
-/// <summary>Sends the orders of a backup to the partitions' leaders, also while those change. Stateless and thread-safe.</summary>
+/// <summary>Sends the orders of a backup to the partitions' leaders, also while those change. Thread-safe.</summary>
 internal sealed class LeaderUploads(
     IGrainFactory grains,
     IClusterNodes nodes,
@@ -16,7 +16,12 @@ internal sealed class LeaderUploads(
     TimeProvider time
 )
 {
+    private const int PatienceMsMax = 300_000;
+
     private readonly Retry _retry = new(time, TimeSpan.FromSeconds(60), PauseMs: 200, PauseMsMax: 2_000);
+
+    // A lost call must not hold up the backup for long, and a slow target needs more time. So it doubles after each timeout.
+    private volatile int _patienceMs = 30_000;
 
     /// <summary>False while a silo runs an older version.</summary>
     public bool ArePossible => nodes.WithGrain(manifests, BackupUploadGrain.TypeName).Count() == nodes.Alive.Count;
@@ -73,12 +78,26 @@ internal sealed class LeaderUploads(
     {
         NodeId leader = FindLeader(new(order.TopicId), order.Partition) ?? throw new IOException("It has no leader.");
         byte[] json = nodes.WithGrain(manifests, BackupUploadGrain.TypeName).Contains(leader)
-            ? await grains
-                .GetGrain<IBackupUploadGrain>(NodeKey.Of(leader, ""))
-                .Upload(JsonSerializer.SerializeToUtf8Bytes(order, BackupJson.Default.UploadOrder))
-                .WaitAsync(stop)
+            ? await CallAsync(leader, JsonSerializer.SerializeToUtf8Bytes(order, BackupJson.Default.UploadOrder), stop)
             : throw new IOException($"Its leader, node {leader}, is down or runs an older version.");
         UploadReply reply = JsonSerializer.Deserialize(json, BackupJson.Default.UploadReply)!;
         return reply.Refusal is { } refusal ? throw new BackupFailedException(refusal) : reply;
+    }
+
+    private async Task<byte[]> CallAsync(NodeId leader, byte[] order, CancellationToken stop)
+    {
+        int patienceMs = _patienceMs;
+        try
+        {
+            return await grains
+                .GetGrain<IBackupUploadGrain>(NodeKey.Of(leader, ""))
+                .Upload(order)
+                .WaitAsync(TimeSpan.FromMilliseconds(patienceMs), time, stop);
+        }
+        catch (TimeoutException)
+        {
+            _patienceMs = Math.Max(_patienceMs, Math.Min(2 * patienceMs, PatienceMsMax));
+            throw new IOException($"Its leader, node {leader}, has not responded within {patienceMs / 1_000} s.");
+        }
     }
 }
