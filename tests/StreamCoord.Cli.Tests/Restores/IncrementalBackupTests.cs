@@ -3,7 +3,6 @@ using System.Text.Json;
 using System.Text.RegularExpressions;
 using Azure.Storage.Blobs;
 using Microsoft.Extensions.DependencyInjection;
-using Orleans.Runtime;
 using Orleans.Storage;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Tables;
@@ -384,7 +383,7 @@ public sealed class IncrementalBackupTests : IDisposable
         return await TableSite.StartAsync(_files.Combine("restored"), settings);
     }
 
-    private Task BackUpAsync(Site site, bool sweepsAll = true)
+    private Task<string> BackUpAsync(Site site, bool sweepsAll = true)
     {
         _number++;
         _clock.Set(TimeSpan.FromDays(1));
@@ -392,7 +391,7 @@ public sealed class IncrementalBackupTests : IDisposable
     }
 
     // The last save of a run has no pending deletion.
-    private Task AwaitBackupAsync(Site site, bool sweepsAll = true) =>
+    private Task<string> AwaitBackupAsync(Site site, bool sweepsAll = true) =>
         Poll.ForAsync(
             async () => (await site.TryAsync("znodes get /streamcoord/backup_schedule")).Out,
             progress =>
