@@ -116,7 +116,11 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
                 ? null
                 : throw new BackupFailedException($"Topics such as '{deleted.Partition.Topic}' were deleted during each of its tries.");
         }
-        if ((upload.Missed is not null || (await files).HasMissed) && ++_instants <= ExactInstantsMax)
+        string? lacked =
+            upload.Missed is { } missed ? $"The first records of {missed.Partition} were deleted before they could be uploaded."
+            : (await files).HasMissed ? "A table's file was deleted before it could be uploaded."
+            : null;
+        if (lacked is not null && ++_instants <= ExactInstantsMax)
         {
             return null;
         }
@@ -124,6 +128,7 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
         await shared.Target.RequireKeyAsync(_target!.KeyId);
         BackupCopies copies = await records with { Files = (await files).Files };
         (IReadOnlyList<StoredGrain>? current, Gap) = await subscriptions;
+        Gap = lacked ?? Gap;
         return instant.Manifest with
         {
             Version = BackupManifest.NewestVersion,
