@@ -40,25 +40,28 @@ public sealed class ServiceRootTests : IDisposable
 
     [Fact]
     public Task Authorization_ProtectsTheRoot_AndLeavesKafkasPathsToApplications() =>
-        RunAsync([Option + Root, "--StreamCoord:Authorization:Enabled=true"], async (client, session) =>
-        {
-            foreach (
-                string path in (string[])
-                    ["/brokers/topics/foreign", "/admin/delete_topics/foreign", "/controller", "/latest_producer_id_block"]
-            )
+        RunAsync(
+            [Option + Root, "--StreamCoord:Authorization:Enabled=true", "--StreamCoord:Authorization:AllowIfNoAcl=true"],
+            async (client, session) =>
             {
-                await session.EnsurePathAsync(path, Stop);
-            }
+                foreach (
+                    string path in (string[])
+                        ["/brokers/topics/foreign", "/admin/delete_topics/foreign", "/controller", "/latest_producer_id_block"]
+                )
+                {
+                    await session.EnsurePathAsync(path, Stop);
+                }
 
-            Assert.DoesNotContain("foreign", await client.Topics.ListAsync(Stop));
-            foreach (string path in (string[])[$"{Root}/controller_epoch", ServiceRoot.PointerPath])
-            {
-                ZNodeException refused = await Assert.ThrowsAnyAsync<ZNodeException>(() =>
-                    session.DeleteAsync(path, cancellationToken: Stop)
-                );
-                Assert.Equal(ZNodeError.NoAuth, refused.Error);
+                Assert.DoesNotContain("foreign", await client.Topics.ListAsync(Stop));
+                foreach (string path in (string[])[$"{Root}/controller_epoch", ServiceRoot.PointerPath])
+                {
+                    ZNodeException refused = await Assert.ThrowsAnyAsync<ZNodeException>(() =>
+                        session.DeleteAsync(path, cancellationToken: Stop)
+                    );
+                    Assert.Equal(ZNodeError.NoAuth, refused.Error);
+                }
             }
-        });
+        );
 
     [Theory, RunsIn(TestTier.Soak)]
     [InlineData("/", Root)]

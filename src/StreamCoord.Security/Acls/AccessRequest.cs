@@ -43,7 +43,7 @@ public sealed record AccessRequest(Principal Principal, string Host, AclOperatio
             : Type == AclResourceType.Subject && !FindAcls(acls).Any()
                 ? $"the subject has no ACLs, so access to the topic {options.SchemaTopic} decides"
             : isAllowed ? $"the resource has no ACLs and {nameof(options.AllowIfNoAcl)} is on"
-            : Authorizer.NeedsOwnAcl(options, Operation, Type, Name) ? "no ACL with exactly that topic's name allows it"
+            : Authorizer.NeedsOwnAcl(Operation, Type, Name) ? "no ACL with exactly that topic's name allows it"
             : "no ACL allows it";
         return $"{principal} {(isAllowed ? "may" : "may not")} {Operation} {Type} {Name}, because {reason}.";
     }

@@ -15,9 +15,11 @@ public sealed class AuthorizationOptions
     /// </summary>
     public IReadOnlySet<string> SuperUsers { get; init; } = new HashSet<string>();
 
-    /// <summary>Allows access to resources without ACLs (Kafka's <c>allow.everyone.if.no.acl.found</c>).</summary>
+    /// <summary>
+    /// Allows access to resources without ACLs (Kafka's <c>allow.everyone.if.no.acl.found</c>), but never Alter on the cluster.
+    /// </summary>
     [Option("Authorization:AllowIfNoAcl")]
-    public bool AllowIfNoAcl { get; init; } = true;
+    public bool AllowIfNoAcl { get; init; }
 
     /// <summary>Whether reading the service's znodes or the metrics needs Describe on the cluster. They name topics and ACLs.</summary>
     [Option("Authorization:ProtectsMetadata")]
@@ -37,11 +39,6 @@ public sealed class AuthorizationOptions
 
     /// <summary><c>Kafka:PrincipalMappingRules</c>, for ZooKeeper clients that present a certificate.</summary>
     public PrincipalMapping PrincipalMapping { get; init; } = PrincipalMapping.Default;
-
-    /// <summary>
-    /// Whether the cluster is new enough for the guards that would break the clients of an older one. The host sets it before it serves.
-    /// </summary>
-    public Func<bool> IsGuardedFromStart { get; set; } = () => false;
 
     private HashSet<string> RespelledSuperUsers => field ??= [.. SuperUsers.Select(DistinguishedNames.Respell).Except(SuperUsers)];
 

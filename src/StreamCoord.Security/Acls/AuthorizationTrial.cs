@@ -32,7 +32,8 @@ public sealed class AuthorizationTrial(TimeProvider time)
         {
             Note(new(Principal.TryParse(requester.Principal)!, requester.Host, operation, type, name), requester.Claimed);
         }
-        return true;
+        // An ACL or a user that anyone could add now would still apply once the cluster is secured.
+        return !Authorizer.IsAdministration(operation, type);
     }
 
     /// <summary>Notes a client that lacks a login or TLS on a port that will require them.</summary>

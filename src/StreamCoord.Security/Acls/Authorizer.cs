@@ -63,7 +63,7 @@ public static class Authorizer
             }
             (isAny, isAllowed) = (true, isAllowed || rules.Allows(requester, operation));
         }
-        if (NeedsOwnAcl(options, operation, type, name))
+        if (NeedsOwnAcl(operation, type, name))
         {
             return acls.FindOwn(type, name)?.Allows(requester, operation) == true;
         }
@@ -78,7 +78,8 @@ public static class Authorizer
                 );
         }
         // Creating or seeing a user's delegation token is as good as knowing its password, so it is never allowed by default.
-        return isAllowed || (!isAny && options.AllowIfNoAcl && type is not (AclResourceType.User or AclResourceType.DelegationToken));
+        bool mayBeOpen = type is not (AclResourceType.User or AclResourceType.DelegationToken) && !IsAdministration(operation, type);
+        return isAllowed || (!isAny && options.AllowIfNoAcl && mayBeOpen);
     }
 
     /// <summary>
@@ -184,8 +185,12 @@ public static class Authorizer
         };
 
     // The tree's topic has every secret, so neither a missing ACL nor one for many topics opens it.
-    internal static bool NeedsOwnAcl(AuthorizationOptions options, AclOperation operation, AclResourceType type, string name) =>
-        (operation, type, name) is (AclOperation.Read, AclResourceType.Topic, IZNodeTreeGrain.TreeName) && options.IsGuardedFromStart();
+    internal static bool NeedsOwnAcl(AclOperation operation, AclResourceType type, string name) =>
+        (operation, type, name) is (AclOperation.Read, AclResourceType.Topic, IZNodeTreeGrain.TreeName);
+
+    // It allows backups, which have all data, and changes of ACLs, users and roles, which give every other permission.
+    internal static bool IsAdministration(AclOperation operation, AclResourceType type) =>
+        (operation, type) is (AclOperation.Alter, AclResourceType.Cluster);
 
     internal static bool Grants(AclRule rule, in Requester requester, AclOperation operation) =>
         (rule.Operation == operation || rule.Operation == AclOperation.All || Implies(rule.Operation, operation))

@@ -1,7 +1,7 @@
 using System.Net;
-using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Cli.Tests.Mirrors;
-using StreamCoord.Security;
+using StreamCoord.Cli.Tests.Undo;
+using StreamCoord.Server;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Security;
 using static StreamCoord.Cli.Tests.Access.UserRequests;
@@ -16,7 +16,7 @@ public sealed class AccessGapTests : IDisposable
     public void Dispose() => _files.Dispose();
 
     [Fact]
-    public async Task ANewCluster_GuardsItsZNodes_AndAnOlderOneListsProblems()
+    public async Task TheTreesTopic_NeedsItsOwnAcl_AndRequiredSchemesApplyToHttp()
     {
         await using Site site = await Site.StartAsync(
             WithUsers(null, ("ZNodes:TopicReadable", "true"), ("ZooKeeper:RequiredAuthSchemes", "sasl"))
@@ -33,14 +33,41 @@ public sealed class AccessGapTests : IDisposable
         Assert.Equal(HttpStatusCode.Unauthorized, (await site.AskAsync(null, "/v1/znodes/zookeeper")).Status);
         Assert.Equal(HttpStatusCode.Unauthorized, (await site.AskAsync("made-up", "/v1/znodes/zookeeper")).Status);
         Assert.Equal(HttpStatusCode.OK, (await site.AskAsync("alice", "/v1/znodes/zookeeper")).Status);
-        Assert.DoesNotMatch("znodes-exposed|auth-schemes-bypassed", await AwaitProblemAsync(site, "role-without-users"));
+        Assert.DoesNotMatch("znodes-exposed", await AwaitProblemAsync(site, "role-without-users"));
 
-        site.Server.Services.GetRequiredService<AuthorizationOptions>().IsGuardedFromStart = () => false;
+        await site.RunAsync("acls add --principal User:* --operation read --topic __znodes");
 
         Assert.Equal(HttpStatusCode.OK, (await site.AskAsync("bob", tree)).Status);
-        Assert.Equal(HttpStatusCode.OK, (await site.AskAsync(null, "/v1/znodes/zookeeper")).Status);
         await AwaitProblemAsync(site, "znodes-exposed");
-        await AwaitProblemAsync(site, "auth-schemes-bypassed");
+    }
+
+    [Theory]
+    [InlineData(null, null)]
+    [InlineData("Authorization:AllowIfNoAcl", "true")]
+    [InlineData("Authorization:ReportOnly", "true")]
+    public async Task BackupsAndChangesOfAcls_AlwaysNeedAnAcl_AndTheRestByDefault(string? option, string? value)
+    {
+        StreamCoordServerOptions options = WithUsers(null, ("Authorization:Enabled", "true"), ("Authorization:SuperUsers", "User:alice"));
+        if (option is not null)
+        {
+            options.Settings[option] = value!;
+        }
+        await using var site = new Site(await StreamCoordServer.StartAsync(options, TestContext.Current.CancellationToken));
+        (string alice, string bob) = ($"--user alice:{UndoSite.Password}", $"--user bob:{UndoSite.Password}");
+        const string Grant = "acls add --principal bob --operation alter --cluster";
+        await site.RunAsync($"topics create orders {alice}");
+
+        Assert.Equal(
+            option is null ? HttpStatusCode.Forbidden : HttpStatusCode.OK,
+            (await site.AskAsync("bob", RecordsOf("orders"))).Status
+        );
+        Assert.Equal(HttpStatusCode.Unauthorized, (await site.AskAsync(null, "/v1/backups", "")).Status);
+        Assert.Equal(HttpStatusCode.Forbidden, (await site.AskAsync("bob", "/v1/backups", "")).Status);
+        Assert.Contains("needs Alter", (await site.TryAsync($"{Grant} {bob}")).Error);
+
+        await site.RunAsync($"{Grant} {alice}");
+
+        await site.RunAsync($"cluster backup {_files.Combine("backup.tar")} {bob}");
     }
 
     [Fact, RunsIn(TestTier.Soak)]

@@ -21,6 +21,7 @@ internal sealed class Site(StreamCoordServer server) : IAsyncDisposable
         options ??= new();
         options.Settings["Authorization:Enabled"] = "true";
         options.Settings["Authorization:SuperUsers"] = "User:ANONYMOUS";
+        options.Settings.TryAdd("Authorization:AllowIfNoAcl", "true");
         return new Site(await StreamCoordServer.StartAsync(options));
     }
 

@@ -1,3 +1,5 @@
+using System.Text;
+using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Cluster.Tests.Running;
@@ -8,6 +10,8 @@ namespace StreamCoord.Cluster.Tests.Running;
 /// </summary>
 public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
 {
+    private const string Administrator = "admin:a-long-password";
+
     private TestCluster? _cluster;
 
     public ValueTask InitializeAsync() => ValueTask.CompletedTask;
@@ -31,17 +35,22 @@ public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
         {
             await DisposeAsync();
         }
+        bool isNew = _cluster is null;
         _cluster ??= await TestCluster.StartWithNetworkAsync(
             server,
             kind,
             // As on a quorum. Later tests wipe disks, which would lose the topics that earlier ones have created with one replica.
             "--StreamCoord:Topics:DefaultReplicationFactor=3",
             "--StreamCoord:Authorization:Enabled=true",
+            "--StreamCoord:Authorization:AllowIfNoAcl=true",
+            "--StreamCoord:Authorization:SuperUsers=User:admin",
+            $"--StreamCoord:Kafka:SaslUsers={Administrator}",
             "--StreamCoord:Orleans:TrustNetwork=true"
         );
         try
         {
             await _cluster.AwaitWholeAsync();
+            await (isNew ? OpenAsync(_cluster) : Task.CompletedTask);
             await test(_cluster);
             foreach (ClusterNode node in _cluster.Nodes)
             {
@@ -55,6 +64,28 @@ public sealed class SharedCluster(PostgreSqlServer server) : IAsyncLifetime
             await _cluster.PrintProblemsAsync();
             await DisposeAsync();
             throw;
+        }
+    }
+
+    // The tests administer the cluster without a login. They cannot be super users, because some check that an ACL denies them.
+    private static async Task OpenAsync(TestCluster cluster)
+    {
+        const string Grant = """
+            {"resource_type":"CLUSTER","resource_name":"kafka-cluster","pattern_type":"LITERAL",
+             "principal":"User:*","host":"*","operation":"ALL","permission":"ALLOW"}
+            """;
+        string path = $"{await cluster.FindClusterPathAsync()}/acls";
+        await Poll.UntilAsync(async () =>
+        {
+            using var request = new HttpRequestMessage(HttpMethod.Post, path);
+            request.Content = new StringContent(Grant, null, "application/json");
+            request.Headers.Authorization = new("Basic", Convert.ToBase64String(Encoding.UTF8.GetBytes(Administrator)));
+            using HttpResponseMessage response = await cluster.Nodes[0].Http!.SendAsync(request, TestContext.Current.CancellationToken);
+            return response.IsSuccessStatusCode;
+        });
+        foreach (ClusterNode node in cluster.Nodes)
+        {
+            await TestCluster.AwaitAnswerAsync(node, "/v1/diagnostics", "");
         }
     }
 }

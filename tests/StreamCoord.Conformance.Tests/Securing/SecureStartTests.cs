@@ -47,7 +47,8 @@ public sealed class SecureStartTests : IDisposable
         await using ITestSilo opened = await InProcessSilo.StartAsync(
             Data,
             "--StreamCoord:Security:Enabled=false",
-            "--StreamCoord:Authorization:Enabled=true"
+            "--StreamCoord:Authorization:Enabled=true",
+            "--StreamCoord:Authorization:AllowIfNoAcl=true"
         );
         Assert.Equal(1, (await Tool.RunAsync(["security", "check", "--url", $"{opened.Http.BaseAddress}"])).Code);
         Assert.Contains(

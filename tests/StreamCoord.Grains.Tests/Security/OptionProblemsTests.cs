@@ -12,7 +12,7 @@ public sealed class OptionProblemsTests
     public void EqualOptions_OlderSilos_AndOptionsWithoutEffect_AreNoProblem()
     {
         Assert.Empty(Find(On("a", "b"), On("b", "a"), null));
-        Assert.Empty(Find(new AuthorizationOptions(), new AuthorizationOptions { AllowIfNoAcl = false }));
+        Assert.Empty(Find(new AuthorizationOptions(), new AuthorizationOptions { AllowIfNoAcl = true }));
     }
 
     [Fact]
@@ -20,10 +20,10 @@ public sealed class OptionProblemsTests
         Assert.Equal(
             [
                 "The silos disagree on Authorization:Enabled: true on brokers 1, 3; false on broker 2",
-                "The silos disagree on Authorization:AllowIfNoAcl: true on broker 1; false on broker 3",
+                "The silos disagree on Authorization:AllowIfNoAcl: false on broker 1; true on broker 3",
                 "The silos disagree on Authorization:SuperUsers: one list on broker 1; another on broker 3",
             ],
-            Find(On("a"), new AuthorizationOptions(), new AuthorizationOptions { Enabled = true, AllowIfNoAcl = false })
+            Find(On("a"), new AuthorizationOptions(), new AuthorizationOptions { Enabled = true, AllowIfNoAcl = true })
         );
 
     private static AuthorizationOptions On(params string[] superUsers) => new() { Enabled = true, SuperUsers = superUsers.ToHashSet() };

@@ -49,6 +49,7 @@ public sealed class RightsTests : IAsyncLifetime
         _server = await StartAsync(
             null,
             ("Authorization:Enabled", "true"),
+            ("Authorization:AllowIfNoAcl", "true"),
             ("Authorization:SuperUsers", "User:admin"),
             ("Kafka:SaslUsers", "admin:secret"),
             ("OAuth:Issuer", _provider.Issuer),

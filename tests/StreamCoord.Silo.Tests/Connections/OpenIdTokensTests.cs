@@ -99,6 +99,7 @@ public sealed class OpenIdTokensTests : IAsyncLifetime
             Settings =
             {
                 ["Authorization:Enabled"] = "true",
+                ["Authorization:SuperUsers"] = "User:alice",
                 ["OAuth:Issuer"] = _provider.Issuer,
                 ["OAuth:Audience"] = "kafka",
                 ["OAuth:ClockSkewMs"] = "300000",

@@ -168,6 +168,7 @@ public sealed class SiloLinkTests(PostgreSqlServer server) : IDisposable
             $"--StreamCoord:Cluster:ConnectionString={PostgreSqlServer.Pooled(database)}",
             $"--StreamCoord:Orleans:Security={security}",
             $"--StreamCoord:Orleans:ClusterSecret={SecureSilos.Secret}",
-            "--StreamCoord:Authorization:Enabled=true"
+            "--StreamCoord:Authorization:Enabled=true",
+            "--StreamCoord:Authorization:AllowIfNoAcl=true"
         );
 }

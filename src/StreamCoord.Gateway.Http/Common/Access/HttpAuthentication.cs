@@ -239,8 +239,7 @@ internal sealed partial class HttpAuthentication(
     public bool ProtectsMetadata => options.ProtectsMetadata;
 
     /// <summary>The znode ACL schemes of which a client needs one, unless it is logged in.</summary>
-    public IReadOnlySet<string>? RequiredSchemes =>
-        gateway.Value.ZNodeAuthSchemes is { Count: > 0 } schemes && options.IsGuardedFromStart() ? schemes : null;
+    public IReadOnlySet<string>? RequiredSchemes => gateway.Value.ZNodeAuthSchemes is { Count: > 0 } schemes ? schemes : null;
 
     /// <summary>Whether a request without a login could describe the cluster from the caller's address.</summary>
     public bool MayAnyoneDescribeCluster(HttpContext context) =>

@@ -9,7 +9,6 @@ using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.ZooKeeper;
-using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Embedding;
@@ -144,8 +143,6 @@ internal static class SiloApplication
         setup.Configure(builder);
 
         WebApplication application = builder.Build();
-        BrokerSettingsInForce settings = application.Services.GetRequiredService<BrokerSettingsInForce>();
-        options.Authorization.IsGuardedFromStart = () => !settings.Loaded.IsCompleted || settings.IsGuardedFromStart;
         if (endpoints.Schemas is not null)
         {
             application.Use(RegistryListener.RestrictAsync);

@@ -13,7 +13,6 @@ namespace StreamCoord.Silo.Securing;
 internal sealed class AccessGaps(SiloOptionsSet options, SiloSetup setup, ISecurityStore store) : IProblemSource
 {
     private static readonly ProblemKind TreeExposed = Kind("znodes-exposed", "Clients can read all znodes, password hashes and tokens.");
-    private static readonly ProblemKind SchemesBypassed = Kind("auth-schemes-bypassed", "HTTP clients use znodes without a login.");
     private static readonly ProblemKind RoleEmpty = Kind("role-without-users", "The ACLs that deny it access stop nobody.");
     private static readonly ProblemKind KeyIgnored = Kind("security-option-ignored", "Every client has full access.");
     private static readonly ProblemKind QuorumOpen = Kind("quorum-port-open", "Whoever reaches it can join the quorum, and forge logins.");
@@ -24,7 +23,6 @@ internal sealed class AccessGaps(SiloOptionsSet options, SiloSetup setup, ISecur
             :
             [
                 .. TreeExposed.OfEach("", [FindTreeExposure()]),
-                .. SchemesBypassed.OfEach("", [FindBypass()]),
                 .. RoleEmpty.OfEach("", FindEmptyRoles(), "roles list"),
                 .. KeyIgnored.OfEach(
                     "",
@@ -66,14 +64,6 @@ internal sealed class AccessGaps(SiloOptionsSet options, SiloSetup setup, ISecur
             ? $"ZNodes:TopicReadable is on, and every user may read {Tree}. Allow Read on it only to the mirror's user."
             : null;
     }
-
-    private string? FindBypass() =>
-        options.ZooKeeperGateway.RequiredAuthSchemes is { Count: > 0 } schemes
-        && !schemes.Contains("ip")
-        && !Authorization.IsGuardedFromStart()
-        && !(IsEnforced && options.HttpGateway.RequiresLogin)
-            ? "ZooKeeper:RequiredAuthSchemes does not apply to HTTP in this cluster. Set Http:RequiresLogin and Authorization:Enabled."
-            : null;
 
     // A token can claim a role that nobody is assigned.
     private IEnumerable<string> FindEmptyRoles() =>

@@ -148,7 +148,14 @@ public sealed class KafkaToolTests(SharedSilo shared, KafkaPrograms kafka) : Nee
     {
         const string Acl = "--deny-principal User:* --operation Write --topic orders";
         using var directory = new TemporaryDirectory();
-        await using ITestSilo silo = await InProcessSilo.StartAsync(directory.Path, "--StreamCoord:Authorization:Enabled=true");
+        string[] options = ["--StreamCoord:Authorization:Enabled=true", "--StreamCoord:Authorization:AllowIfNoAcl=true"];
+        // Only a super user can add the first ACL, and no ACL denies it anything.
+        string[] asSuperUser = [.. options, "--StreamCoord:Authorization:SuperUsers=User:ANONYMOUS"];
+        await using (ITestSilo first = await InProcessSilo.StartAsync(directory.Path, asSuperUser))
+        {
+            await kafka.ToolAsync(first.Kafka, "kafka-acls --add --allow-principal User:* --operation All --cluster");
+        }
+        await using ITestSilo silo = await InProcessSilo.StartAsync(directory.Path, options);
         await kafka.ToolAsync(silo.Kafka, "kafka-acls --add --allow-principal User:* --operation All --topic orders");
 
         await kafka.ToolAsync(silo.Kafka, $"kafka-acls --add {Acl}");
