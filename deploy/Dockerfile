@@ -1,6 +1,7 @@
 # A silo. deploy/container/build.sh builds this image and tags it with the version.
-# Run: docker run -p 9092:9092 -p 2181:2181 -p 8080:8080 -v streamcoord-data:/data streamcoord
-# For a cluster, use the host network, append --node 1 --cluster host1,host2,host3, and override both advertised endpoints below.
+# Run: docker run -p 9092:9092 -p 2181:2181 -p 8080:8080 -v streamcoord-data:/data streamcoord --secure
+# With --secure=false instead, anyone who reaches a port has full access, so publish the ports on 127.0.0.1.
+# For a cluster, use the host network, add --secrets, --node and --cluster, and override both advertised endpoints below.
 FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
 WORKDIR /source
 COPY . .

@@ -41,6 +41,6 @@ try() {
 }
 
 trap clean_up EXIT
-try 1654 ''
+try 1654 '' --secure=false
 try 1000740000:0 /data/profile.json --secure
 echo "The image works."

@@ -45,8 +45,8 @@ nodeSelector: {}
 tolerations: []
 
 # Every port always needs TLS and a login. This adds the rest of `--secure`: service znodes and metrics need Describe on the cluster,
-# stored users can log in to ZooKeeper, and no option can open a port. To undo it, set the option Security:Enabled to false once.
-secure: false
+# stored users can log in to ZooKeeper, and no option can open a port.
+secure: true
 
 tls:
   # A secret with tls.crt, tls.key and ca.crt, as cert-manager writes it. If empty, the chart creates an authority and a certificate.

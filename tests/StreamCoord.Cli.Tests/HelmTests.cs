@@ -113,6 +113,17 @@ public sealed partial class HelmTests : IAsyncDisposable
         );
     }
 
+    [Theory]
+    [InlineData("replicas=3", "true")]
+    [InlineData("secure=false", "false")]
+    [InlineData("secure=null", "false")]
+    public async Task TheSilos_AreSecure_UnlessTheValuesSayOtherwise(string value, string expected)
+    {
+        HelmRelease release = await HelmRelease.RenderAsync(_cluster.PathOf("chart"), value);
+
+        Assert.Equal(expected, release.EnvironmentOf(release.Silo, 0)[$"{Prefix}Security__Enabled"]);
+    }
+
     [Fact]
     public async Task Env_ReachesTheSilos()
     {

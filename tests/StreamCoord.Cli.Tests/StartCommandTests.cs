@@ -65,6 +65,18 @@ public sealed class StartCommandTests : IDisposable
         Assert.Matches(@"^.*--kafka.* is in use .*\n$", await silo.StandardError.ReadToEndAsync(Stop));
     }
 
+    [Fact]
+    public async Task AListenerOutsideLoopback_IsOneLineThatNamesTheFlag_AndCreatesNothing()
+    {
+        // No machine has this address, so nothing can listen on it.
+        Process silo = Start(["--kafka", "192.0.2.1:9092"]);
+        await silo.WaitForExitAsync(Stop);
+
+        Assert.Equal(ExitCodes.Refused, silo.ExitCode);
+        Assert.Matches(@"^.*192\.0\.2\.1:9092.* --secure .* --secure=false.*\n$", await silo.StandardError.ReadToEndAsync(Stop));
+        Assert.Empty(Directory.GetFileSystemEntries(_directory.Path));
+    }
+
     [Theory]
     [InlineData("""{"Authorization":{"Enabled":true}}""", "A=1", "Authorization:Enabled in streamcoord.json is not an option")]
     [InlineData("{}", "Authorization__Enabled=true", "Authorization:Enabled in the environment is not an option")]

@@ -36,7 +36,7 @@ public sealed class FirstStartTests(Archives archives)
     }
 
     [Theory]
-    [InlineData]
+    [InlineData("--secure=false")]
     [InlineData("--secure")]
     [InlineData("--secure", "--StreamCoord:Console:Enabled=true")]
     public async Task TheImage_LogsNoWarning_AlsoAtTheNextStart(params string[] options)

@@ -24,6 +24,35 @@ public sealed class SecureSettingsTests : IDisposable
     public void WhatWouldStayOpen_OrSplitACluster_IsRefused(string option, string reason) =>
         Assert.Contains(reason, Assert.Throws<StartRefusedException>(() => Read(option)).Message, StringComparison.Ordinal);
 
+    [Theory]
+    [InlineData("Kafka:Endpoint=192.0.2.1:1")]
+    [InlineData("Kafka:Listeners=PLAINTEXT://127.0.0.1:1,SASL_PLAINTEXT://192.0.2.1:1")]
+    [InlineData("ZooKeeper:Endpoint=0.0.0.0:1")]
+    [InlineData("Http:Endpoint=192.0.2.1:1")]
+    [InlineData("Schemas:Endpoint=[::]:1")]
+    [InlineData("Orleans:SiloEndpoint=192.0.2.1:1")]
+    [InlineData("Orleans:GatewayEndpoint=0.0.0.0:1")]
+    [InlineData("Cluster:Endpoint=192.0.2.1:1")]
+    public void EveryListener_OutsideLoopback_NeedsAChoice(string option)
+    {
+        string[] options = [$"--StreamCoord:{option}", "--StreamCoord:Http:AllowedHosts=silo.example"];
+
+        StartRefusedException refusal = Assert.Throws<StartRefusedException>(() => Choose(options));
+
+        Assert.Matches(@":1, .* Add --secure .* add --secure=false\.", refusal.Message);
+        Assert.False(Choose([.. options, "--secure=false"]).IsEnabled);
+    }
+
+    [Fact]
+    public void AClusterOnLoopback_NeedsNoChoice() =>
+        Assert.False(Choose("--cluster=localhost:7001,localhost:7002", "--StreamCoord:Cluster:Endpoint=[::1]:7001").IsEnabled);
+
+    [Theory]
+    [InlineData("--secure=", "Use --secure or --secure=false.")]
+    [InlineData("--StreamCoord:Security:Enabled=", "expected true or false")]
+    public void AnEmptyChoice_IsRefused(string option, string reason) =>
+        Assert.Contains(reason, Assert.Throws<StartRefusedException>(() => Choose(option)).Message, StringComparison.Ordinal);
+
     [Fact]
     public void TheAdministrator_IsAddedOnlyWithoutSuperUsers_AndKeepsItsPassword()
     {
@@ -59,6 +88,13 @@ public sealed class SecureSettingsTests : IDisposable
 
         Assert.All(["kafka.example", "lb.example", "127.0.0.1"], host => Assert.True(certificates.Current.MatchesHostname(host)));
         Assert.Equal(first.Issuer, certificates.Current.Issuer);
+    }
+
+    private static SecureSettings Choose(params string[] options)
+    {
+        SiloOptionsSet silo = SiloOptionsSet.Read(new ConfigurationBuilder().AddInMemoryCollection(CommandLine.Parse(options)).Build());
+        silo.Secure.RequireChoice(silo.Listeners, silo.Cluster);
+        return silo.Secure;
     }
 
     private SiloOptionsSet Read(params string[] options)

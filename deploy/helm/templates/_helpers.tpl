@@ -84,9 +84,8 @@ Kafka:AdvertisedListeners: INTERNAL://{{ $host }}:9092{{ with $external }},EXTER
 Kafka:ListenerSecurityProtocolMap: INTERNAL:SASL_SSL{{ if $external }},EXTERNAL:SASL_SSL{{ end }}
 ZooKeeper:Endpoint: "{{ $any }}:2181"
 ZooKeeper:Security: Ssl
-{{- if .Values.secure }}
-Security:Enabled: true
-{{- else }}
+Security:Enabled: {{ .Values.secure | default false }}
+{{- if not .Values.secure }}
 ZooKeeper:RequiredAuthSchemes: sasl
 {{- end }}
 Http:Endpoint: "{{ $any }}:8080"

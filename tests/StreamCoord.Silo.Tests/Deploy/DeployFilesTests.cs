@@ -146,8 +146,12 @@ public sealed class DeployFilesTests
         Assert.All(silos, silo => Assert.Equal(IPAddress.Any, silo.Listeners.Http.Address));
     }
 
-    private static SiloOptionsSet Read(IEnumerable<KeyValuePair<string, string>> environment) =>
-        SiloOptionsSet.Read(Configure(environment));
+    private static SiloOptionsSet Read(IEnumerable<KeyValuePair<string, string>> environment)
+    {
+        SiloOptionsSet silo = SiloOptionsSet.Read(Configure(environment));
+        silo.Secure.RequireChoice(silo.Listeners, silo.Cluster);
+        return silo;
+    }
 
     private static IConfiguration Configure(IEnumerable<KeyValuePair<string, string>> environment) =>
         new ConfigurationBuilder()

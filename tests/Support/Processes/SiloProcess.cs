@@ -1,5 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using StreamCoord.TestSupport.Framework;
@@ -171,6 +172,7 @@ public sealed class SiloProcess : ITestSilo
             .. Path.GetFileName(assembly) == "streamcoord" ? [assembly, "start"] : (string[])["dotnet", assembly],
             $"--StreamCoord:DataDirectory={dataDirectory}",
             .. (place.UsesDefaultListeners ? [] : ListenerKeys).Select(key => $"--StreamCoord:{key}={place.Address}:0"),
+            .. IPAddress.IsLoopback(IPAddress.Parse(place.Address)) ? [] : (string[])["--secure=false"],
             .. options,
         ];
         return new SiloProcess(

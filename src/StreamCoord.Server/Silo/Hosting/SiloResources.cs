@@ -63,6 +63,7 @@ internal sealed class SiloResources : IAsyncDisposable
     {
         PackageVersions.Check();
         options.CheckRanges();
+        options.Secure.RequireChoice(options.Listeners, options.Cluster);
         ILogger starting = logging.CreateLogger(nameof(StreamCoord));
         var resources = new SiloResources(options, logging);
         try

@@ -26,7 +26,12 @@ internal static class CommandLine
                 : arguments.ElementAtOrDefault(++i);
             if (value is null || (parts.Length == 1 && value is ['-', '-', ..]) || (flag is not null && value is "" or ['-', '-', ..]))
             {
-                string form = flag is null ? "Add =<value> to it" : $"Use {flag.Name} <{flag.Value}>";
+                string form = flag switch
+                {
+                    null => "Add =<value> to it",
+                    { Value: "" } => $"Use {flag.Name} or {flag.Name}=false",
+                    _ => $"Use {flag.Name} <{flag.Value}>",
+                };
                 throw new StartRefusedException($"The argument '{argument}' has no value. {form}.");
             }
             values[flag?.Key ?? parts[0][2..]] = flag?.Expand(value, isInCluster) ?? value;

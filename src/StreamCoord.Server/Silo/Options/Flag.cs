@@ -22,7 +22,7 @@ internal sealed record Flag(string Name, string Value, string Key, string Descri
         new("--zookeeper", Endpoint, "StreamCoord:ZooKeeper:Endpoint", "The ZooKeeper listener. Default: 2181."),
         new("--http", Endpoint, "StreamCoord:Http:Endpoint", "The HTTP listener. Default: 8080."),
         new("--tier", "location", "StreamCoord:Tier:Location", "A directory, s3:// or azure:// location for tiered topics. Default: none."),
-        new("--secure", "", "StreamCoord:Security:Enabled", "Require TLS and a login on every port, and deny what no ACL allows."),
+        new("--secure", "", "StreamCoord:Security:Enabled", "Require TLS, logins and ACLs. Outside loopback, give this or --secure=false."),
         new("--secrets", "directory", "StreamCoord:Security:Directory", "The files of 'security init'. Default: security in --data."),
         new("--config", "file", ConfigKey, "A JSON configuration file. Default: ./appsettings.json and ./streamcoord.json."),
     ];

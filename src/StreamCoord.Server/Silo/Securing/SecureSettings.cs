@@ -4,6 +4,7 @@ using StreamCoord.Coordination.Acls;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
+using StreamCoord.Problems;
 using StreamCoord.Silo.Data;
 using StreamCoord.Silo.Hosting;
 using StreamCoord.Silo.Options;
@@ -35,7 +36,10 @@ internal sealed class SecureSettings
 
     private bool _isGiven;
 
-    /// <summary><c>Security:Enabled</c>: whether every port needs TLS and a login, and every request an ACL (<c>--secure</c>).</summary>
+    /// <summary>
+    /// <c>Security:Enabled</c>: whether every port needs TLS and a login (<c>--secure</c>); must be set for a listener outside loopback.
+    /// Every request then needs an ACL too.
+    /// </summary>
     /// <value>False.</value>
     public bool IsEnabled { get; private init; }
 
@@ -128,6 +132,20 @@ internal sealed class SecureSettings
         }
     }
 
+    /// <summary>Refuses a listener that other machines can reach, unless the operator has chosen whether to secure the silo.</summary>
+    public void RequireChoice(ListenerOptions listeners, ClusterSettings cluster)
+    {
+        IEnumerable<IPEndPoint> endpoints = listeners.All.Select(each => each.Endpoint).Append(cluster.Endpoint).OfType<IPEndPoint>();
+        if (!_isGiven && endpoints.FirstOrDefault(each => !IPAddress.IsLoopback(each.Address)) is { } reachable)
+        {
+            throw new StartRefusedException(
+                $"The silo would listen on {reachable}, which other machines can reach. Add --secure to require TLS and a login. "
+                    + "If you trust that network, or secure each port with its own options, add --secure=false. "
+                    + $"In a configuration, set {Key} to true or false."
+            );
+        }
+    }
+
     /// <summary>Records whether a directory is secured, before any port opens.</summary>
     public void Mark(DataDirectory directory)
     {
@@ -177,8 +195,8 @@ internal sealed class SecureSettings
     private static StartRefusedException RefuseOpening(string cause) =>
         new(
             $"{cause}, and this start would open it. Add --secure, or set Security:Enabled to true. "
-                + "To open it on purpose, set that option to false once. After a 'helm rollback', run 'helm upgrade --no-hooks' with "
-                + "'--set secure=true', or with '--set options.Security:Enabled=false'."
+                + "To open it on purpose, add --secure=false. After a 'helm rollback', run 'helm upgrade --no-hooks' with "
+                + "'--set secure=true' or '--set secure=false'."
         );
 
     private static void Supply(SecurityFiles files, SettingsReader settings, IConfigurationSection section, bool ownsOrleans)
@@ -197,7 +215,8 @@ internal sealed class SecureSettings
             {
                 throw new StartRefusedException(
                     $"There are no security files in '{files.Root}'. Set StreamCoord:{DirectoryKey} to their directory. "
-                        + "To make new ones, run 'streamcoord security init DIRECTORY' once, and give every silo a copy."
+                        + $"To make new ones, run 'streamcoord security init {ProblemKind.Escape(files.Root)}' once, "
+                        + "and give every silo a copy."
                 );
             }
             files.Create(TimeProvider.System.GetUtcNow());
