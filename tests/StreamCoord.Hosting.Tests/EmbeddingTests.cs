@@ -10,8 +10,10 @@ using Orleans.Streams;
 using StreamCoord.Client;
 using StreamCoord.Conformance.Tests.Kafka;
 using StreamCoord.Logins;
+using StreamCoord.Partitions;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Hosting.Tests;
 
@@ -148,6 +150,26 @@ public sealed class EmbeddingTests : IDisposable
     }
 
     [TimedFact(LimitSeconds)]
+    public async Task OutsideClient_CallsTheAppsGrains_ButNotWhatOnlySilosMay()
+    {
+        CancellationToken token = TestContext.Current.CancellationToken;
+        await using OrleansApp app = await OrleansApp.StartAsync(_data.Path, hasGateway: true);
+        await app.ProduceAsync("a");
+        int gateway = app.Services.GetRequiredService<ILocalSiloDetails>().GatewayAddress!.Endpoint.Port;
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        using IHost outside = builder.UseOrleansClient(client => client.UseLocalhostClustering(gateway, "shop", "shop")).Build();
+        await outside.StartAsync(token);
+        var grains = outside.Services.GetRequiredService<IGrainFactory>();
+        TopicId id = (await grains.GetGrain<ITopicGrain>("orders").Describe()).Topic!.TopicId;
+
+        await Assert.ThrowsAsync<UnauthorizedAccessException>(() => grains.GetGrain<IPartitionGrain>("orders/0").Remove(id));
+
+        Assert.Equal("hello", await grains.GetGrain<IAppGrain>("a").Greet());
+        Assert.Equal("a", await app.ConsumeAsync(1));
+        await outside.StopAsync(token);
+    }
+
+    [TimedFact(LimitSeconds)]
     public async Task PortOrDirectoryInUse_LeavesTheAppRunning()
     {
         await using StreamCoordServer other = await StreamCoordServer.StartAsync(null, TestContext.Current.CancellationToken);
@@ -166,6 +188,7 @@ public sealed class EmbeddingTests : IDisposable
     [Theory]
     [InlineData("Orleans:Security", "Ssl", "does not apply")]
     [InlineData("Authorization:Enabled", "true", "Orleans:TrustNetwork")]
+    [InlineData("Kafka:Endpoint", "192.0.2.1:0", "set Security:Enabled to true or false")]
     [InlineData("Kafka:Endpont", "x", "There is no option")]
     public async Task WrongOption_LeavesTheAppRunning(string key, string value, string reason)
     {

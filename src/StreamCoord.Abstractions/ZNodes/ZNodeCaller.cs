@@ -9,8 +9,7 @@ namespace StreamCoord.ZNodes;
 public sealed record AuthIdentity([property: Id(0)] string Scheme, [property: Id(1)] string Id);
 
 /// <summary>
-/// The identity of a request's sender. Gateways create it and the tree trusts it. Where authorization is enforced, the silo overwrites the
-/// value that an app passes.
+/// The identity of a request's sender. Gateways create it and the tree trusts it. The silo overwrites the value that an app passes.
 /// </summary>
 /// <param name="Session">The session, or <see cref="SessionId.None"/>. Only ephemeral znodes require a session.</param>
 /// <param name="Identities">The connection's authenticated identities.</param>

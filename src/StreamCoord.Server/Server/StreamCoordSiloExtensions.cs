@@ -29,6 +29,7 @@ public static class StreamCoordSiloExtensions
         services.AddSingleton<ILifecycleParticipant<ISiloLifecycle>, EmbeddedServer>();
         silo.AddEmbeddedNode();
         silo.AnswerOtherClusters();
+        AnonymousCallGuard.Register(services);
         if (!services.Any(service => service.ServiceType == typeof(StreamCoordClient)))
         {
             services.AddStreamCoordClient();

@@ -220,13 +220,15 @@ public sealed class SessionTests(OutsideFixture outside)
     [Fact]
     public async Task SessionThatTheClusterHasEnded_IsLostAtOnceForEveryHolder()
     {
-        await using ZNodeSession session = await outside.Client.OpenSessionAsync(new ZNodeSessionOptions { TimeoutMs = 1 }, Stop);
+        await using var silo = new InsideSilo();
+        await silo.InitializeAsync();
+        await using ZNodeSession session = await silo.Client.OpenSessionAsync(new ZNodeSessionOptions { TimeoutMs = 1 }, Stop);
         await using ZNodeWatch watch = await session.WatchAsync("/nobody-changes-this", cancellationToken: Stop);
         var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         await using CancellationTokenRegistration registration = session.Lost.Register(lost.SetResult);
         var observer = new Nobody();
-        IZNodeClientGrain administrator = outside.Grains.GetGrain<IZNodeClientGrain>(Guid.NewGuid());
-        await administrator.Connect(ZNodeCaller.Service, outside.Grains.CreateObjectReference<IZNodeObserver>(observer));
+        IZNodeClientGrain administrator = silo.Grains.GetGrain<IZNodeClientGrain>(Guid.NewGuid());
+        await administrator.Connect(ZNodeCaller.Service, silo.Grains.CreateObjectReference<IZNodeObserver>(observer));
         Assert.True((await administrator.Request(new CloseSessionOperation(session.Id), watch: false)).IsOk);
         await administrator.Disconnect();
         GC.KeepAlive(observer);

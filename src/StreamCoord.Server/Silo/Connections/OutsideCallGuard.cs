@@ -17,6 +17,7 @@ internal sealed partial class OutsideCallGuard(
     AuthorizationOptions authorization,
     OutsideCallers callers,
     AppGrains grains,
+    AnonymousCallGuard anonymous,
     TimeProvider time,
     ILogger<OutsideCallGuard> logger,
     IEventLog? events = null
@@ -44,10 +45,17 @@ internal sealed partial class OutsideCallGuard(
         }
         string? caller = RequestContext.Get(GatewayLogin.CallerKey) as string;
         RequestContext.Remove(GatewayLogin.CallerKey);
-        // Clients without TLS cannot be identified. An observer's id is known only to its creator.
-        return !authorization.Enabled || (caller is null && settings.TakesPlaintext) || context.TargetId.Type.IsClient()
-            ? context.Invoke()
-            : CheckAsync(context, caller);
+        // An observer's id is known only to its creator.
+        if (context.TargetId.Type.IsClient())
+        {
+            return context.Invoke();
+        }
+        if (authorization.Enabled && (caller is not null || !settings.TakesPlaintext))
+        {
+            return CheckAsync(context, caller);
+        }
+        // While plaintext is accepted, a call without a mark may also come from a silo.
+        return settings.TakesPlaintext ? anonymous.Invoke(context) : anonymous.CheckAsync(context);
     }
 
     private async Task CheckAsync(IIncomingGrainCallContext context, string? sealedCaller)

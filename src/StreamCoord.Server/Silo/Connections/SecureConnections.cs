@@ -8,7 +8,7 @@ using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Connections;
 
-/// <summary>Adds TLS and peer authentication to Orleans' silo and client connections. Does nothing if TLS is off.</summary>
+/// <summary>Adds TLS and peer authentication to Orleans' silo and client connections, and guards the calls of apps.</summary>
 internal static partial class SecureConnections
 {
     private static readonly TimeSpan SilenceLimit = TimeSpan.FromSeconds(10);
@@ -18,6 +18,7 @@ internal static partial class SecureConnections
     {
         if (!settings.HasTls)
         {
+            AnonymousCallGuard.Register(silo.Services);
             return;
         }
         silo.Services.AddSingleton(settings.ClusterSecret is { } secret ? ClusterSecret.Of(secret) : ClusterSecret.NewRandom());
@@ -25,7 +26,7 @@ internal static partial class SecureConnections
         silo.Services.AddSingleton<ClientLogins>();
         silo.Services.AddSingleton(settings);
         silo.Services.AddSingleton<OutsideCallers>();
-        silo.Services.AddSingleton<AppGrains>();
+        silo.Services.AddSingleton<AppGrains>().AddSingleton<AnonymousCallGuard>();
         silo.Services.AddSingleton<IIncomingGrainCallFilter, OutsideCallGuard>();
         if (settings.OpensTls)
         {
