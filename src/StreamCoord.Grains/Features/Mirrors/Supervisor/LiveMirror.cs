@@ -219,11 +219,9 @@ internal sealed class LiveMirror : IAsyncDisposable
             (Survey, TopicProblems, SurveyProblems) = (survey, [], []);
             return;
         }
-        TopicProblems = await _services.Attempts.TryEachAsync(
-            survey.Topics,
-            topic => $"Topic '{topic.Name}'",
-            topic => Topics.FollowAsync(topic, survey.Configs.GetValueOrDefault(topic.Name))
-        );
+        // The registry's topic goes first, because no other topic begins without it.
+        ILookup<bool, RemoteTopic> byIsRegistry = survey.Topics.ToLookup(topic => topic.Name == _services.Schemas.Topic);
+        TopicProblems = [.. await FollowAsync(byIsRegistry[true]), .. await FollowAsync(byIsRegistry[false])];
         List<string?> problems = [.. survey.Problems];
         problems.Add(
             await _services.Attempts.TryAsync(async () => problems.AddRange(await Groups.CopyAsync(survey.Groups, survey.GroupConfigs)))
@@ -233,5 +231,12 @@ internal sealed class LiveMirror : IAsyncDisposable
             problems.Add(await _services.Attempts.TryAsync(() => new AclSync(Store, _services.Security).CopyAsync(acls, Selection)));
         }
         (Survey, SurveyProblems) = (survey, [.. problems.OfType<string>()]);
+
+        Task<List<string>> FollowAsync(IEnumerable<RemoteTopic> topics) =>
+            _services.Attempts.TryEachAsync(
+                topics,
+                topic => $"Topic '{topic.Name}'",
+                topic => Topics.FollowAsync(topic, survey.Configs.GetValueOrDefault(topic.Name), needsRegistry: byIsRegistry.Contains(true))
+            );
     }
 }

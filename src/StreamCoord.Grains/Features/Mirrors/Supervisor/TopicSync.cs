@@ -42,10 +42,19 @@ internal sealed class TopicSync(MirrorStore store, MirrorServices services)
     }
 
     /// <summary>Applies one topic of the source. Its settings are null if the source does not show them.</summary>
-    public async Task FollowAsync(RemoteTopic source, RemoteConfig[]? configs)
+    public async Task FollowAsync(RemoteTopic source, RemoteConfig[]? configs, bool needsRegistry)
     {
         if (store.Topics.GetValueOrDefault(source.Name) is not { } topic)
         {
+            string registry = services.Schemas.Topic;
+            if (needsRegistry && source.Name != registry && !store.Topics.ContainsKey(registry))
+            {
+                throw new MirrorException(
+                    ErrorCode.PolicyViolation,
+                    $"It waits for the topic '{registry}', without which its schema ids could mean other schemas here. "
+                        + $"Solve the problem of '{registry}', or exclude that topic."
+                );
+            }
             await BeginAsync(source, MirrorStep.Copying, configs);
         }
         else if (topic is { Step: MirrorStep.Stopped, Problem: Recreated } && topic.SourceId == source.Id)
