@@ -23,6 +23,10 @@ internal sealed class CliException(int exitCode, string message) : Exception(mes
     /// <summary>The root cause of a failure, with the period that the operating system's messages lack.</summary>
     public static string SentenceOf(Exception failure) => $"{failure.GetBaseException().Message.TrimEnd('.')}.";
 
+    /// <summary>Creates the exception that ends a command after it has printed a result with unknown parts.</summary>
+    public static CliException Partial(string parts) =>
+        new(ExitCodes.Refused, $"Some {parts} could not be read. Run 'streamcoord problems', or try again.");
+
     /// <summary>Creates the exception for an invalid command line.</summary>
     public static CliException Usage(string message) => new(ExitCodes.Usage, message);
 }

@@ -128,7 +128,8 @@ public sealed class ExactImportTests : IDisposable
             ImportOf("/brokers", "/own", "/own/root", "/own/root/brokers", "/streamcoord", "/streamcoord/topics") + " -o json"
         );
 
-        Assert.Equal("""["/own/root/brokers","/streamcoord/topics"]""", JsonNode.Parse(result.Done().Out)!["reserved"]!.ToJsonString());
+        Assert.Equal("""["/own/root/brokers","/streamcoord/topics"]""", JsonNode.Parse(result.Out)!["reserved"]!.ToJsonString());
+        Assert.Equal(ExitCodes.Refused, result.Code);
         Assert.Equal(["/brokers"], (await RunAsync(server.HttpAddress, "znodes get /brokers")).Lines);
     }
 

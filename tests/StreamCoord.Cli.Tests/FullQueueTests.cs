@@ -49,7 +49,7 @@ public sealed class FullQueueTests
         await site.RunAsync("queues create q --topic jobs --set share.retention.wait.max.bytes=1");
         await SendAsync(site, sequence: 0);
         await SendAsync(site, sequence: 1);
-        await site.RunAsync("topics alter jobs -c retention.ms=1");
+        await site.RunAsync("topics alter jobs -c retention.ms=1 --yes");
         await AwaitFullAsync(site, site.Partition("jobs").Maintain);
     }
 

@@ -18,5 +18,5 @@ public sealed class InspectionCommandTests(OneSilo silo)
 
     [Fact]
     public async Task UnknownSession_CannotBeExpired() =>
-        Assert.Matches("Session 0x7 does not exist", (await silo.RunAsync(["sessions", "expire", "0x7"])).Error);
+        Assert.Matches("Session 0x7 does not exist", (await silo.RunAsync(["sessions", "expire", "0x7", "--yes"])).Error);
 }

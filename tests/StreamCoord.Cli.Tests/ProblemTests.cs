@@ -60,7 +60,7 @@ public sealed class ProblemTests : IAsyncDisposable
         await UntilGoneAsync("queue-idle");
 
         Assert.Equal("streamcoord queues dead mailers", (await UntilListedAsync("dead-letters")).Command);
-        await RunAsync("queues purge mailers --dead");
+        await RunAsync("queues purge mailers --dead --yes");
         await UntilGoneAsync("dead-letters");
     }
 
@@ -81,7 +81,7 @@ public sealed class ProblemTests : IAsyncDisposable
         await UntilGoneAsync("group-stuck");
 
         Assert.Equal("streamcoord groups dead shipping", (await UntilListedAsync("dead-letters")).Command);
-        await RunAsync("groups purge-dead shipping");
+        await RunAsync("groups purge-dead shipping --yes");
         await UntilGoneAsync("dead-letters");
 
         void Connect(IServiceCollection services) => services.AddSingleton(_server.Client);
@@ -113,7 +113,7 @@ public sealed class ProblemTests : IAsyncDisposable
         await UntilListedAsync("mirror-blocked");
         Assert.Matches(@"orders +disconnected +1 +unknown", (await TryAsync("mirror status")).Out);
         await Poll.ForAsync(() => AdvanceAsync("figures --mirror old"), chart => chart.Out.EndsWith(",,0,0\n", StringComparison.Ordinal));
-        await RunAsync("mirror failover old --timeout 1m");
+        await RunAsync("mirror failover old --timeout 1m --yes");
         await RunAsync("mirror delete old");
         await UntilGoneAsync("mirror-blocked");
     }
@@ -150,7 +150,7 @@ public sealed class ProblemTests : IAsyncDisposable
         Assert.Equal("streamcoord explain group billing", (await UntilListedAsync("group-behind")).Command);
         Assert.Contains(
             "read by group 'billing'",
-            (await RunAsync("topics delete-records orders --before latest")).Error,
+            (await RunAsync("topics delete-records orders --before latest --yes")).Error,
             StringComparison.Ordinal
         );
         await UntilGoneAsync("group-behind");
@@ -260,7 +260,7 @@ public sealed class ProblemTests : IAsyncDisposable
         await RunAsync("topics alter accounts -c streamcoord.key.index=true");
 
         Assert.Contains("Offsets 0 up to 1 are damaged", (await UntilListedAsync("key-index-stuck")).Message, StringComparison.Ordinal);
-        await RunAsync("topics delete-records accounts --partition 0 --before 1");
+        await RunAsync("topics delete-records accounts --partition 0 --before 1 --yes");
         await UntilGoneAsync("key-index-stuck");
         Assert.Equal("intact\n", (await RunAsync("get accounts a")).Out);
     }
@@ -273,6 +273,10 @@ public sealed class ProblemTests : IAsyncDisposable
 
         await RunAsync(line);
 
+        Assert.True(
+            OperatingSystem.IsWindows()
+                || File.GetUnixFileMode(_files.Combine("bundle.zip")) == (UnixFileMode.UserRead | UnixFileMode.UserWrite)
+        );
         await ZipFile.ExtractToDirectoryAsync(_files.Combine("bundle.zip"), _files.Combine("files"), Stop);
         ILookup<string?, string> files = Directory
             .GetFiles(_files.Combine("files"), "*", SearchOption.AllDirectories)

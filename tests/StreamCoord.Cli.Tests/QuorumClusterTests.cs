@@ -39,7 +39,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
         await _cluster.AwaitHealthyAsync(2);
         await RunUnderLoadAsync("cluster replicate 3");
         await AssertConfigsApplyAtOnceAsync();
-        await RunAsync("cluster config 3 --set log.retention.ms=123456789", 1);
+        await RunAsync("cluster config 3 --set log.retention.ms=123456789 --yes", 1);
         await Poll.ForAsync(() => _cluster.RunAsync(2, "cluster config 3"), shown => shown.Lines.Contains("log.retention.ms=123456789"));
         await AssertRefusedAsync("cluster replicate 4", "there are 3 nodes");
         await AssertRefusedAsync("cluster add 4", "Node 4 is not running");
@@ -213,7 +213,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
                 (await _cluster.RunAsync(2, $"produce limited --partition {partition}", new string('x', limit - 500))).Done();
             }
         }
-        await RunAsync("topics delete limited");
+        await RunAsync("topics delete limited --yes");
     }
 
     // Each silo registers a schema, and must at once list those of the others.

@@ -100,7 +100,7 @@ public sealed class RestoreCommandTests : IDisposable
         using var errors = new StringWriter();
         var terminal = new Terminal(TextWriter.Null, errors, () => Stream.Null, IsInteractive: true, TimeProvider.System);
         string[] restore = ["backups", "restore", target, "--data", Data, "--accept-damage"];
-        Assert.Equal(ExitCodes.Done, await CommandLine.RunAsync(restore, terminal, Cancelled));
+        Assert.Equal(ExitCodes.Damaged, await CommandLine.RunAsync(restore, terminal, Cancelled));
         Assert.Matches(@"Restoring: 0 of 0 MiB \(100%\).* is damaged", errors.ToString());
         await using StreamCoordServer restored = await StreamCoordServer.StartAsync(new() { DataDirectory = Data }, Cancelled);
         Assert.Equal(["orders"], (await Tool.RunAsync(["topics", "list", "--url", $"{restored.HttpAddress}"])).Lines);
@@ -108,6 +108,7 @@ public sealed class RestoreCommandTests : IDisposable
 
     [Theory]
     [InlineData(TarEntryType.RegularFile, "logs/../../0.log")]
+    [InlineData(TarEntryType.RegularFile, "tables/../identity.json")]
     [InlineData(TarEntryType.RegularFile, "identity.json")]
     [InlineData(TarEntryType.Fifo, "logs/a/0/0.log")]
     public async Task AnEntryThatNoBackupHas_IsRefused(TarEntryType type, string name)

@@ -24,7 +24,7 @@ public sealed class SchemaCommandTests(OneSilo silo)
         Assert.Equal(["""[{"price":0.00,"note":""}]"""], (await RunAsync("schemas sample outer")).Lines);
         (await RunAsync("schemas delete outer")).Done();
         Assert.Matches("outer +AVRO +deleted", (await RunAsync("schemas list")).Out);
-        (await RunAsync("schemas delete outer --permanent")).Done();
+        (await RunAsync("schemas delete outer --permanent --yes")).Done();
         Assert.Contains("There is no subject 'outer'.", (await RunAsync("schemas get outer")).Error);
     }
 

@@ -82,7 +82,7 @@ public sealed class TopicCommandTests(OneSilo silo)
 
         Assert.Equal(
             ["topic-trimmed-0 begins at offset 1."],
-            (await silo.RunAsync(["topics", "delete-records", "topic-trimmed", "--before", "1", "--partition", "0"])).Done().Lines
+            (await silo.RunAsync(["topics", "delete-records", "topic-trimmed", "--before", "1", "--partition", "0", "--yes"])).Done().Lines
         );
         Assert.Equal(["b", "c"], (await silo.RunAsync(["consume", "topic-trimmed", "-e"])).Done().Lines);
         // The URL scheme is optional.
@@ -92,6 +92,7 @@ public sealed class TopicCommandTests(OneSilo silo)
                 await Tool.RunAsync([
                     "topics",
                     "delete-records",
+                    "--yes",
                     "topic-trimmed",
                     "--before",
                     "latest",

@@ -12,6 +12,9 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
 {
     private readonly PhysicalDisk _disk = new();
 
+    /// <summary>The tables of the archive that was unpacked.</summary>
+    public ArchivedTables Tables { get; } = new();
+
     /// <summary>Durable on completion. A failure leaves the directory empty.</summary>
     public async Task<BackupContents> UnpackAsync(IBackupStore store, string name, Action<long, long> progress, CancellationToken stop)
     {
@@ -29,8 +32,16 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
             BackupContents contents = await new BackupReader(store, name)
             {
                 Progress = progress,
-                Extract = Write,
-                ExtractPart = Append,
+                Extract = (file, content) =>
+                {
+                    Write(file, content);
+                    Tables.Take(file, content);
+                },
+                ExtractTableFileAsync = (file, content) =>
+                {
+                    Write(file, content);
+                    return Tables.TakeFileAsync(file, content);
+                },
             }.ReadAsync(stop);
             if (contents.Damage is { } damage && !acceptsDamage)
             {
@@ -68,19 +79,6 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
             }
             throw;
         }
-    }
-
-    private void Append(string name, ReadOnlyMemory<byte> part)
-    {
-        string path = Path.Combine(directory, name);
-        if (!File.Exists(path))
-        {
-            Write(name, part);
-            return;
-        }
-        using FileStream file = PrivateFile.Append(path);
-        file.Write(part.Span);
-        PrivateFile.Flush(file);
     }
 
     private void Write(string name, ReadOnlyMemory<byte> content)

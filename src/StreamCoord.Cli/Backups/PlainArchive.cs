@@ -19,7 +19,8 @@ internal sealed class PlainArchive(Invocation call, IBackupStore store, string n
         var reader = new BackupReader(store, name)
         {
             Progress = progress,
-            ExtractAsync = (file, content) => files.WriteAsync(file, content.ToArray(), call.Stop),
+            ExtractAsync = AddAsync,
+            ExtractTableFileAsync = AddAsync,
         };
         BackupContents contents = await reader.ReadAsync(call.Stop);
         await files.WriteAsync(
@@ -27,10 +28,8 @@ internal sealed class PlainArchive(Invocation call, IBackupStore store, string n
             contents.Damage is { } damage ? throw new InvalidDataException(damage) : contents.Manifest.ToArray(),
             call.Stop
         );
-        if (backup.Objects!.Files.Count > 0)
-        {
-            call.Terminal.Note("An archive cannot hold the files of tables. To get them too, run 'streamcoord backups restore'.");
-        }
+
+        Task AddAsync(string file, ReadOnlyMemory<byte> content) => files.WriteAsync(file, content.ToArray(), call.Stop);
     }
 
     // Whatever else was encrypted is decrypted as it is. A pipe can be read only once, and has no scheduled backup's name.

@@ -18,7 +18,8 @@ internal sealed class SchemaConflicts(Invocation call, string topic, string targ
         var schemas = new ArchivedSchemas(topic);
         await readRegistry(batches => schemas.TakeRegistry(batches.Span));
         // The cluster that took the backup usually has them all, and the records need not be read twice.
-        if (await HasAllAsync([.. schemas.All]))
+        bool hasRegistry = schemas.All.Any();
+        if (hasRegistry ? await HasAllAsync([.. schemas.All]) : await ListAsync(0, 1) is [])
         {
             return [];
         }
@@ -32,8 +33,22 @@ internal sealed class SchemaConflicts(Invocation call, string topic, string targ
                 (here is null ? missing : different).Add(schema);
             }
         }
+        // Without a registry in the backup, the ids were issued by one that is elsewhere, or in another topic.
+        List<int> foreign = [];
+        foreach ((int id, bool isKey) in hasRegistry ? [] : schemas.Unknown)
+        {
+            if (await call.FindAsync(RegistryApi.OfSilo.SchemaById(id, ArchivedSchemas.SubjectOf(target, isKey))) is not null)
+            {
+                foreign.Add(id);
+            }
+        }
         string?[] conflicts =
         [
+            foreign is []
+                ? null
+                : $"Its records have schema ids that this cluster uses too: {string.Join(", ", foreign.Distinct().Take(NamedMax))}. "
+                    + "The backup has no schemas to compare, so consumers may read them wrongly. "
+                    + "If its registry has another topic, set Schemas:Topic.",
             different is []
                 ? null
                 : $"Its records have schema ids that mean other schemas in this cluster: {NamesOf(different)}. Consumers would read them "
@@ -50,11 +65,14 @@ internal sealed class SchemaConflicts(Invocation call, string topic, string targ
         string.Join(", ", schemas.Take(NamedMax).Select(schema => $"{schema.Id} of subject '{schema.Subject}'"))
         + (schemas.Count > NamedMax ? $" and {schemas.Count - NamedMax} more" : "");
 
+    private async Task<JsonArray> ListAsync(int offset, int limit) =>
+        (await call.SendAsync(RegistryApi.OfSilo.Schemas(subjectPrefix: ":*:", offset, limit))).AsArray();
+
     private async Task<bool> HasAllAsync(HashSet<ArchivedSchema> left)
     {
         for (int offset = 0, count = PageSize; left.Count > 0 && count == PageSize; offset += count)
         {
-            JsonArray page = (await call.SendAsync(RegistryApi.OfSilo.Schemas(subjectPrefix: ":*:", offset, PageSize))).AsArray();
+            JsonArray page = await ListAsync(offset, PageSize);
             left.ExceptWith(page.Select(each => new ArchivedSchema((int)each!["id"]!, (string)each["subject"]!, (string)each["schema"]!)));
             count = page.Count;
         }

@@ -1,4 +1,3 @@
-using System.CommandLine;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Commands;
@@ -26,8 +25,6 @@ internal sealed class TopicRestore(
     RestoreConflicts conflicts
 )
 {
-    public static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask about the conflicts of a topic's restore." };
-
     public async Task RunAsync(string topic, TopicRestoreStatus? unfinished)
     {
         var survey = new TopicSurvey(topic, SourceArchive.ZNodeBytesMax);
@@ -81,7 +78,7 @@ internal sealed class TopicRestore(
         await (
             found is []
                 ? Task.CompletedTask
-                : LossConfirmation.RequireAsync(call, string.Join(call.Out.NewLine, found.Select(ForeignText.OneLine)), Yes)
+                : LossConfirmation.RequireAsync(call, string.Join(call.Out.NewLine, found.Select(ForeignText.OneLine)))
         );
     }
 

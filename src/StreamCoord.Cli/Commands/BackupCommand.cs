@@ -29,6 +29,7 @@ internal static class BackupCommand
         KeyRing keys = Stores.ReadKeys(call.Value(Keys));
         using HttpResponseMessage response = await call.Gateway.OpenAsync(ClusterApi.Backup(), call.Stop);
         FileStream target = PrivateFile.Create(file.FullName);
+        string? gap = null;
         try
         {
             await using (target)
@@ -37,7 +38,7 @@ internal static class BackupCommand
                 PrivateFile.Flush(target);
             }
             new PhysicalDisk().FlushDirectory(file.DirectoryName!);
-            await VerifyAsync(call, file, keys);
+            gap = await VerifyAsync(call, file, keys);
         }
         catch (MissingKeyException missing)
         {
@@ -65,7 +66,7 @@ internal static class BackupCommand
             },
             $"Wrote {file.Length} bytes to {file.FullName}, as of zxid {zxid}."
         );
-        return ExitCodes.Done;
+        return gap is null ? ExitCodes.Done : throw new CliException(ExitCodes.Damaged, $"The backup was kept, but is incomplete. {gap}");
     }
 
     // The silo can only report a failure in the middle of the archive by closing the connection.
@@ -84,16 +85,32 @@ internal static class BackupCommand
         }
     }
 
-    private static async Task VerifyAsync(Invocation call, FileInfo file, KeyRing keys)
+    // Returns what the intact archive lacks, or null.
+    private static async Task<string?> VerifyAsync(Invocation call, FileInfo file, KeyRing keys)
     {
         using var progress = new ArchiveProgress(call.Terminal, "Verifying");
         EncryptedStore store = Stores.Decrypt(call, new DirectoryStore(file.DirectoryName!), keys);
-        var reader = new BackupReader(store, file.Name) { Progress = progress.Show };
-        if (await reader.FindProblemAsync(call.Stop) is { } problem)
+        var tables = new ArchivedTables();
+        var reader = new BackupReader(store, file.Name)
+        {
+            Progress = progress.Show,
+            Extract = tables.Take,
+            ExtractTableFileAsync = tables.TakeFileAsync,
+        };
+        try
+        {
+            BackupContents contents = await reader.ReadAsync(call.Stop);
+            var backup = BackupManifest.Read(
+                contents.Damage is { } damage ? throw new InvalidDataException(damage) : contents.Manifest.Span
+            );
+            return await tables.FindGapAsync(backup, files: null, call.Stop);
+        }
+        catch (InvalidDataException problem)
         {
             throw new CliException(
                 ExitCodes.Damaged,
-                $"{file.FullName} was damaged when it was read back, and has been deleted. {problem} Check the disk and the silo's log."
+                $"{file.FullName} was damaged when it was read back, and has been deleted. {problem.Message} "
+                    + "Check the disk and the silo's log."
             );
         }
     }

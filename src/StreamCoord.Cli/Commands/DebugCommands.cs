@@ -1,11 +1,13 @@
 using System.CommandLine;
 using System.IO.Compression;
+using System.Net;
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
+using StreamCoord.Silo.Backups;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -82,7 +84,7 @@ internal static class DebugCommands
             $"Wrote {file.FullName}. It has names and addresses, so read it before you share it."
                 + (bundle.Missing.Count == 0 ? "" : " Its missing.txt says what could not be read.")
         );
-        return ExitCodes.Done;
+        return bundle.HasFailed ? ExitCodes.Refused : ExitCodes.Done;
     }
 
     private sealed class Bundle(Invocation call)
@@ -90,6 +92,9 @@ internal static class DebugCommands
         private readonly Dictionary<string, string> _files = [];
 
         public List<string> Missing { get; } = [];
+
+        /// <summary>False if only such parts are missing as this cluster does not have, like the quorum of one silo.</summary>
+        public bool HasFailed { get; private set; }
 
         public async Task AddAllAsync(GatewayClient silo, string folder, (string File, ApiRoute Route)[] parts)
         {
@@ -117,7 +122,14 @@ internal static class DebugCommands
         public async Task WriteAsync(FileInfo file)
         {
             _files["missing.txt"] = string.Join('\n', Missing);
-            await using ZipArchive zip = await ZipFile.OpenAsync(file.FullName, ZipArchiveMode.Create, call.Stop);
+            await using FileStream target = PrivateFile.Create(file.FullName);
+            await using ZipArchive zip = await ZipArchive.CreateAsync(
+                target,
+                ZipArchiveMode.Create,
+                leaveOpen: true,
+                entryNameEncoding: null,
+                call.Stop
+            );
             foreach ((string name, string text) in _files)
             {
                 await using Stream entry = await zip.CreateEntry(name).OpenAsync(call.Stop);
@@ -137,6 +149,7 @@ internal static class DebugCommands
             catch (Exception failure)
                 when (failure is CliException or HttpRequestException or OperationCanceledException && !call.Stop.IsCancellationRequested)
             {
+                HasFailed |= failure is not CliException { Status: HttpStatusCode.NotFound };
                 Missing.Add($"{name}: {(limit.IsCancellationRequested ? "No response in time." : failure.Message)}");
                 return null;
             }

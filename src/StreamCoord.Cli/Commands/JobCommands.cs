@@ -23,13 +23,12 @@ internal static class JobCommands
     private static readonly Option<bool> Every = new("--all") { Description = "All waiting jobs." };
     private static readonly Option<bool> Dead = new("--dead") { Description = "Purge dead letters instead of jobs." };
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only say how many." };
-    private static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask." };
 
     public static (Command, CommandLine.CommandAction)[] All() =>
         [
             (new Command("jobs", "List unfinished jobs, without locking them.") { Group, State, Count }, ListJobsAsync),
             (new Command("run", "End the delay of waiting jobs.") { Group, Ids, Every }, RunAsync),
-            (new Command("cancel", "Remove jobs that no worker holds.") { Group, Ids }, CancelAsync),
+            (new Command("cancel", "Remove jobs that no worker holds.") { Group, Ids, LossConfirmation.Yes }, CancelAsync),
             .. OfLetters(),
             (
                 new Command("purge", "Remove the jobs that no worker holds, or dead letters: all, or those selected.")
@@ -39,7 +38,7 @@ internal static class JobCommands
                     Dead,
                     Reason,
                     DryRun,
-                    Yes,
+                    LossConfirmation.Yes,
                 },
                 call => PurgeAsync(call, call.Value(Dead))
             ),
@@ -49,15 +48,33 @@ internal static class JobCommands
     public static (Command, CommandLine.CommandAction)[] OfConsumerGroups() =>
         [
             .. OfLetters(),
-            (new Command("purge-dead", "Give up dead letters: all, or those selected.") { Group, Ids, Reason, DryRun, Yes }, call =>
-                PurgeAsync(call, isDead: true)
+            (
+                new Command("purge-dead", "Give up dead letters: all, or those selected.")
+                {
+                    Group,
+                    Ids,
+                    Reason,
+                    DryRun,
+                    LossConfirmation.Yes,
+                },
+                call => PurgeAsync(call, isDead: true)
             ),
         ];
 
     private static (Command, CommandLine.CommandAction)[] OfLetters() =>
         [
             (new Command("dead", "List the dead letters.") { Group, Reason, Count }, ListDeadAsync),
-            (new Command("redrive", "Put dead letters back: all, or those selected.") { Group, Ids, Reason, DryRun, Yes }, RedriveAsync),
+            (
+                new Command("redrive", "Put dead letters back: all, or those selected.")
+                {
+                    Group,
+                    Ids,
+                    Reason,
+                    DryRun,
+                    LossConfirmation.Yes,
+                },
+                RedriveAsync
+            ),
         ];
 
     private static string[] IdsOf(Invocation call) => call.Value(Ids) ?? [];
@@ -120,10 +137,15 @@ internal static class JobCommands
             ? ChangeAsync(call, QueueApi.RunJobs, count => $"Ended the delay of {Counted.Of(count, "job")}.")
             : throw new CliException(ExitCodes.Usage, "Give either the ids of the jobs or --all.");
 
-    private static Task<int> CancelAsync(Invocation call) =>
-        IdsOf(call) is []
-            ? throw new CliException(ExitCodes.Usage, "Give the ids of the jobs. 'streamcoord queues purge' removes all.")
-            : ChangeAsync(call, QueueApi.PurgeJobs, count => $"Cancelled {Counted.Of(count, "job")}.");
+    private static async Task<int> CancelAsync(Invocation call)
+    {
+        if (IdsOf(call) is [])
+        {
+            throw new CliException(ExitCodes.Usage, "Give the ids of the jobs. 'streamcoord queues purge' removes all.");
+        }
+        await LossConfirmation.RequireAsync(call, $"This removes {Counted.Of(IdsOf(call).Length, "job")} for good.");
+        return await ChangeAsync(call, QueueApi.PurgeJobs, count => $"Cancelled {Counted.Of(count, "job")}.");
+    }
 
     private static async Task<int> PurgeAsync(Invocation call, bool isDead)
     {
@@ -132,14 +154,14 @@ internal static class JobCommands
             throw new CliException(ExitCodes.Usage, "Only dead letters have a reason. Add --dead.");
         }
         string noun = isDead ? "dead letter" : "job";
-        return await ConfirmAsync(call, isDead, count => $"This removes {Counted.Of(count, noun)} for good.")
+        return await ConfirmAsync(call, isDead, isFinal: true, count => $"This removes {Counted.Of(count, noun)} for good.")
             ? await ChangeAsync(call, isDead ? QueueApi.PurgeLetters : QueueApi.PurgeJobs, count => $"Purged {Counted.Of(count, noun)}.")
             : ExitCodes.Done;
     }
 
     private static async Task<int> RedriveAsync(Invocation call)
     {
-        if (!await ConfirmAsync(call, isDead: true, count => $"This puts {Counted.Of(count, "dead letter")} back."))
+        if (!await ConfirmAsync(call, isDead: true, isFinal: false, count => $"This puts {Counted.Of(count, "dead letter")} back."))
         {
             return ExitCodes.Done;
         }
@@ -148,10 +170,10 @@ internal static class JobCommands
         return Report(call, result.Missing, result.Problems ?? []);
     }
 
-    // Returns false for a dry run. Without a terminal, it does not ask, so that scripts keep working.
-    private static async Task<bool> ConfirmAsync(Invocation call, bool isDead, Func<long, string> warning)
+    // Returns false for a dry run.
+    private static async Task<bool> ConfirmAsync(Invocation call, bool isDead, bool isFinal, Func<long, string> warning)
     {
-        if (!call.Value(DryRun) && (call.Value(Yes) || call.Terminal.ReadKey is null))
+        if (!call.Value(DryRun) && (call.Value(LossConfirmation.Yes) || !(isFinal || LossConfirmation.WouldAsk(call))))
         {
             return true;
         }
@@ -161,9 +183,13 @@ internal static class JobCommands
             call.Print(new JobCount(count), warning(count));
             return false;
         }
-        return count == 0 || await call.Terminal.ConfirmAsync(warning(count), call.Stop)
-            ? true
-            : throw new CliException(ExitCodes.Refused, "Nothing was changed.");
+        // A purge also removes what arrives after the count, so it needs consent even if that is 0.
+        await (
+            isFinal ? LossConfirmation.RequireAsync(call, warning(count))
+            : count > 0 ? LossConfirmation.AskAsync(call, warning(count))
+            : Task.CompletedTask
+        );
+        return true;
     }
 
     private static async Task<long> CountAsync(Invocation call, bool isDead) =>

@@ -52,7 +52,16 @@ internal static class MirrorCommands
                     },
                     FailOverAsync
                 ),
-                Move("resync", MirrorApi.Resync, "Save and truncate what the source lacks, and follow it."),
+                (
+                    new Command("resync", "Save and truncate what the source lacks, and follow it.")
+                    {
+                        Name,
+                        Topics,
+                        Timeout,
+                        LossConfirmation.Yes,
+                    },
+                    ResyncAsync
+                ),
                 (new Command("delete", "Delete a promoted mirror. Its data stays.") { Name }, DeleteAsync),
             ]
         );
@@ -65,16 +74,24 @@ internal static class MirrorCommands
 
     private static async Task<int> FailOverAsync(Invocation call)
     {
-        if (call.Terminal.ReadKey is not null)
-        {
-            string what = call.Value(Topics) is [_, ..] topics ? string.Join(", ", topics) : "all its topics";
-            await LossConfirmation.RequireAsync(
-                call,
-                $"Mirror '{call.Value(Name)}' will stop copying {what} for good. What is not copied yet will be missing."
-            );
-        }
+        await LossConfirmation.RequireAsync(
+            call,
+            $"Mirror '{call.Value(Name)}' will stop copying {ScopeOf(call)} for good. What is not copied yet will be missing."
+        );
         return await MoveAsync(call, MirrorApi.FailOver);
     }
+
+    private static async Task<int> ResyncAsync(Invocation call)
+    {
+        await LossConfirmation.RequireAsync(
+            call,
+            $"Mirror '{call.Value(Name)}' will truncate {ScopeOf(call)} here to what the source has. "
+                + "The removed records are saved in other topics, but groups and queues lose their positions in them."
+        );
+        return await MoveAsync(call, MirrorApi.Resync);
+    }
+
+    private static string ScopeOf(Invocation call) => call.Value(Topics) is [_, ..] topics ? string.Join(", ", topics) : "all its topics";
 
     private static Task<int> MoveAsync(Invocation call, Func<string, MirrorScope, ApiRoute<MirrorDetail>> route) =>
         SendAsync(call, route(call.Value(Name), new(call.Value(Topics) ?? [], call.Value(Timeout) ?? 30_000)), null);

@@ -6,6 +6,7 @@ using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
 using StreamCoord.Problems;
+using StreamCoord.Shares;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -46,7 +47,7 @@ internal static class QueueCommands
                 ),
                 (new Command("list", "List the share groups."), ListAsync),
                 (new Command("describe", "Show a group's depth by partition.") { Group }, DescribeAsync),
-                (new Command("config", "Show or change a group's configuration.") { Group, Set }, ConfigureAsync),
+                (new Command("config", "Show or change a group's configuration.") { Group, Set, LossConfirmation.Yes }, ConfigureAsync),
                 (
                     new Command("take", "Lock jobs, and print each one's receipt, delivery count, key and value.")
                     {
@@ -128,7 +129,7 @@ internal static class QueueCommands
             columns.Add([queue.Name, string.Join(',', queue.Topics), queue.Members, .. Cells(queue.Figures), queue.Dead])
         );
         call.Print(queues, () => columns.WriteTo(call.Out));
-        return ExitCodes.Done;
+        return queues.TrueForAll(queue => queue.Figures is not null) ? ExitCodes.Done : throw CliException.Partial("figures");
     }
 
     private static async Task<int> DescribeAsync(Invocation call)
@@ -140,7 +141,7 @@ internal static class QueueCommands
             columns.Add([each.Topic, each.Partition, each.StartOffset, .. Cells(each.Figures), each.Problem]);
         }
         call.Print(queue, () => columns.WriteTo(call.Out));
-        return ExitCodes.Done;
+        return queue.Partitions.All(each => each.Figures is not null) ? ExitCodes.Done : throw CliException.Partial("figures");
     }
 
     private static async Task<int> ConfigureAsync(Invocation call)
@@ -152,6 +153,10 @@ internal static class QueueCommands
         var changes = new QueueChanges(
             Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(pair => pair.Key, pair => pair.Value is "" ? null : pair.Value)
         );
+        if (changes.Configs!.Any(EndsProtection) && await TryDescribeAsync(call) is not { Figures.Depth: 0 })
+        {
+            await LossConfirmation.RequireAsync(call, "This lets retention delete the group's unfinished jobs.");
+        }
         return changes.Configs!.Count > 0
             ? await ChangeAsync(
                 call,
@@ -161,6 +166,13 @@ internal static class QueueCommands
             )
             : await call.ShowAsync(QueueApi.Configs(call.Value(Group)), all => all.Items.Select(each => $"{each.Name}={each.Value}"));
     }
+
+    private static bool EndsProtection(KeyValuePair<string, string?> change) =>
+        (change.Key, change.Value?.Trim().ToUpperInvariant())
+            is
+                (ShareConfigs.RetentionWaits, null or "FALSE")
+                or
+                (ShareConfigs.Overflow, "DELETE");
 
     private static async Task<int> TakeAsync(Invocation call)
     {
@@ -204,7 +216,7 @@ internal static class QueueCommands
         string to = call.TimeOf(call.Value(To)!);
         if (to != "earliest" && await TryDescribeAsync(call) is { Figures.Depth: > 0 and var depth })
         {
-            await LossConfirmation.RequireAsync(
+            await LossConfirmation.AskAsync(
                 call,
                 $"The group has {Counted.Of(depth, "unfinished job")}. It will skip those before the new start."
             );
@@ -216,7 +228,7 @@ internal static class QueueCommands
     {
         if (await TryDescribeAsync(call) is { Figures.Depth: var depth } queue && depth + (queue.Dead ?? 0) > 0)
         {
-            await LossConfirmation.RequireAsync(
+            await LossConfirmation.AskAsync(
                 call,
                 $"This forgets {Counted.Of(depth, "unfinished job")} and {Counted.Of(queue.Dead ?? 0, "dead letter")}."
             );

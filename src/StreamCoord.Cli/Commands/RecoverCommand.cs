@@ -20,6 +20,9 @@ internal static class RecoverCommand
         ON CONFLICT (id) DO UPDATE SET requested_at = now(), without = excluded.without, progress = '', outcome = NULL, identity = NULL
         """;
 
+    private const string Warning =
+        "A recovery replaces the leadership table, and gives up the records that only lost nodes or another history have.";
+
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
 
     private static readonly Option<string?> Database = new("--database")
@@ -51,13 +54,19 @@ internal static class RecoverCommand
             Data,
             Database,
             Without,
+            LossConfirmation.Yes,
         };
 
     public static async Task<int> RunAsync(Invocation call)
     {
         if (call.Value(Data) is { } directory)
         {
-            return call.Value(Database) is null ? RequestIn(directory, call) : throw CliException.Usage("Use either --data or --database.");
+            await (
+                call.Value(Database) is null
+                    ? LossConfirmation.RequireAsync(call, Warning)
+                    : throw CliException.Usage("Use either --data or --database.")
+            );
+            return RequestIn(directory, call);
         }
         // The variable is not a default value of the option, because --help prints those.
         string connectionString = call.Value(Database)
@@ -68,6 +77,7 @@ internal static class RecoverCommand
         try
         {
             await using NpgsqlDataSource source = NpgsqlDataSource.Create(connectionString);
+            await LossConfirmation.RequireAsync(call, Warning);
             await ExecuteAsync(source, Request, call.Stop, ("without", string.Join(',', call.Value(Without) ?? [])));
             string outcome = await AwaitOutcomeAsync(source, call);
             call.Print(new JsonObject { ["outcome"] = outcome }, $"Recovered {outcome}".Split('\n'));

@@ -38,7 +38,7 @@ internal static class RestoreCommands
     private static readonly Option<bool> Every = new("--all") { Description = "Verify every backup in the directory or prefix." };
     private static readonly Option<bool> AcceptDamage = new("--accept-damage")
     {
-        Description = "Restore a complete archive even if it is damaged. The damaged records are lost.",
+        Description = "Restore a complete archive even if it is damaged. The damaged records are lost, and it exits with 4.",
     };
     private static readonly Option<string?> Tier = new("--tier")
     {
@@ -82,7 +82,7 @@ internal static class RestoreCommands
                         As,
                         Tier,
                         AcceptDamage,
-                        TopicRestore.Yes,
+                        LossConfirmation.Yes,
                         Config,
                     },
                     RestoreAsync
@@ -233,10 +233,12 @@ internal static class RestoreCommands
                 backup = await unpacker.UnpackAsync(store, names[0], progress.Show, call.Stop)
             );
         }
-        if (backup.Damage is { } damage)
-        {
-            call.Terminal.Note($"{names[0]} is damaged. {damage} The silo logs the records that it cannot read.");
-        }
+        var manifest = BackupManifest.Read(backup.Manifest.Span);
+        string? lack =
+            backup.Damage is { } damage ? $"{names[0]} is damaged. {damage} The silo logs the records that it cannot read."
+            : await unpacker.Tables.FindGapAsync(manifest, files: null, call.Stop) is { } gap ? $"{names[0]} is incomplete. {gap}"
+            : null;
+        bool needsTier = backup.NeedsTier || unpacker.Tables.InTier(manifest).Any();
         call.Print(
             new JsonObject
             {
@@ -245,10 +247,10 @@ internal static class RestoreCommands
                 ["partitions"] = backup.PartitionCount,
             },
             $"Restored {backup.PartitionCount} partitions from {names[0]}. Start a silo with --data {directory}"
-                + (BackupManifest.Read(backup.Manifest.Span).Secured ? " --secure --secrets DIRECTORY" : "")
-                + (backup.NeedsTier ? " and the original cluster's --tier" : "")
+                + (manifest.Secured ? " --secure --secrets DIRECTORY" : "")
+                + (needsTier ? " and the original cluster's --tier" : "")
         );
-        return ExitCodes.Done;
+        return lack is null ? ExitCodes.Done : throw new CliException(ExitCodes.Damaged, lack);
     }
 
     // Returns at least one archive, and exactly one unless all are wanted.

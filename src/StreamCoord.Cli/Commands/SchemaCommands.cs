@@ -52,7 +52,13 @@ internal static class SchemaCommands
                 .. SchemaFileCommands.All(Name),
                 (new Command("config", "Show or change the compatibility level and the mode.") { Scope, Level, Mode }, ConfigureAsync),
                 (
-                    new Command("delete", "Delete a subject or a version. Its records stay readable.") { Name, OnlyVersion, Permanent },
+                    new Command("delete", "Delete a subject or a version. Its records stay readable.")
+                    {
+                        Name,
+                        OnlyVersion,
+                        Permanent,
+                        LossConfirmation.Yes,
+                    },
                     DeleteAsync
                 ),
                 (SchemaImportCommand.Create(), SchemaImportCommand.RunAsync),
@@ -138,11 +144,13 @@ internal static class SchemaCommands
     private static async Task<int> DeleteAsync(Invocation call)
     {
         (string name, int? version) = (call.Value(Name), call.Value(OnlyVersion));
+        string what = $"{(version is null ? "" : $"version {version} of ")}subject '{name}'";
+        if (call.Value(Permanent))
+        {
+            await LossConfirmation.RequireAsync(call, $"This permanently deletes {what}. Its records may become unreadable.");
+        }
         await SubjectOf(call).DeleteAsync(version, call.Value(Permanent));
-        call.Print(
-            new JsonObject { ["deleted"] = name, ["version"] = version },
-            $"Deleted {(version is null ? "" : $"version {version} of ")}subject '{name}'."
-        );
+        call.Print(new JsonObject { ["deleted"] = name, ["version"] = version }, $"Deleted {what}.");
         return ExitCodes.Done;
     }
 }

@@ -16,13 +16,17 @@ internal static class SessionCommands
             "Sessions of the znode tree.",
             [
                 (new Command("list", "List the sessions and their ephemeral znodes."), ListAsync),
-                (new Command("expire", "End a session and delete its ephemeral znodes.") { Id }, ExpireAsync),
+                (new Command("expire", "End a session and delete its ephemeral znodes.") { Id, LossConfirmation.Yes }, ExpireAsync),
             ]
         );
 
     private static async Task<int> ExpireAsync(Invocation call)
     {
         string id = call.Value(Id);
+        await LossConfirmation.RequireAsync(
+            call,
+            $"This ends session {id}. Its client loses its ephemeral znodes, and with them its locks."
+        );
         await call.SendAsync(SessionApi.Expire(id));
         call.Print(new JsonObject { ["expired"] = id }, $"Expired session {id}.");
         return ExitCodes.Done;

@@ -18,7 +18,10 @@ internal static class StorageCommands
             "storage",
             "Who owns the tier's folder and the backups, after a copy or a rollback, and what a file contains.",
             [
-                (new Command("take-over", "Make this cluster the owner. Stop the other cluster first."), TakeOverAsync),
+                (
+                    new Command("take-over", "Make this cluster the owner. Stop the other cluster first.") { LossConfirmation.Yes },
+                    TakeOverAsync
+                ),
                 (new Command("branch-off", "Leave them to the other cluster, and continue in new ones."), call =>
                     SendAsync(call, TierApi.BranchOff())
                 ),
@@ -47,14 +50,15 @@ internal static class StorageCommands
         }
     }
 
-    private static async Task<int> TakeOverAsync(Invocation call) =>
-        await call.Terminal.ConfirmAsync(
+    private static async Task<int> TakeOverAsync(Invocation call)
+    {
+        await LossConfirmation.RequireAsync(
+            call,
             "If another cluster uses the tier's folder or the backups, this one will delete objects and archives that it needs. "
-                + "That begins at once, with the topics and records that were deleted here.",
-            call.Stop
-        )
-            ? await SendAsync(call, TierApi.TakeOver())
-            : ExitCodes.Refused;
+                + "That begins at once, with the topics and records that were deleted here."
+        );
+        return await SendAsync(call, TierApi.TakeOver());
+    }
 
     private static async Task<int> SendAsync(Invocation call, ApiRoute<OwnershipChange> route)
     {

@@ -11,12 +11,14 @@ internal static class StuckCommands
 {
     private static readonly Argument<string> Group = new("group") { Description = "The group." };
     private static readonly Argument<string> Record = new("record") { Description = "As 'stuck' prints it, such as orders:0:17." };
-    private static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask." };
 
     public static (Command, CommandLine.CommandAction)[] All() =>
         [
             (new Command("stuck", "List the records at which hosted consumers wait, with their app and error.") { Group }, ListAsync),
-            (new Command("skip", "Make a running consumer skip the record at which it waits.") { Group, Record, Yes }, SkipAsync),
+            (
+                new Command("skip", "Make a running consumer skip the record at which it waits.") { Group, Record, LossConfirmation.Yes },
+                SkipAsync
+            ),
         ];
 
     /// <summary>Points to a group's stuck records and dead letters, if it has any. An older silo has neither.</summary>
@@ -72,15 +74,7 @@ internal static class StuckCommands
         {
             throw CliException.Usage($"Name the record as topic:partition:offset, not as '{id}'. 'streamcoord groups stuck' prints it.");
         }
-        // Without a terminal, it does not ask, like the commands of queues.
-        if (
-            !call.Value(Yes)
-            && call.Terminal.ReadKey is not null
-            && !await call.Terminal.ConfirmAsync($"Group '{group}' will never handle {id}.", call.Stop)
-        )
-        {
-            throw new CliException(ExitCodes.Refused, "Nothing was changed.");
-        }
+        await LossConfirmation.RequireAsync(call, $"Group '{group}' will never handle {id}.");
         await call.SendAsync(GroupApi.Skip(group, topic, partition, offset));
         call.Print(new PartitionOffset(topic, partition, offset), $"Group {group} has skipped {id}.");
         return ExitCodes.Done;

@@ -20,7 +20,6 @@ internal static class TableCreateCommand
     {
         Description = "Only show the proposal. With --output json, it has the schema.",
     };
-    private static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask." };
 
     public static (Command, CommandLine.CommandAction) Create() =>
         (
@@ -30,7 +29,7 @@ internal static class TableCreateCommand
                 Mode,
                 PartitionBy,
                 DryRun,
-                Yes,
+                LossConfirmation.Yes,
             },
             RunAsync
         );
@@ -67,14 +66,12 @@ internal static class TableCreateCommand
             TopicApi.PreviewConfigs(topic),
             ApiClient.Json(TableCreation.ChangesOf(proposal, call.Value(PartitionBy)))
         );
-        if (proposal.Columns.Count > 0 || loss.Warning is not null)
-        {
-            await LossConfirmation.RequireAsync(
-                call,
-                $"This {(proposal.Exists ? "changes" : "creates")} the table. {loss.Warning}".TrimEnd(),
-                Yes
-            );
-        }
+        string effect = $"This {(proposal.Exists ? "changes" : "creates")} the table.";
+        await (
+            loss.Warning is not null ? LossConfirmation.RequireAsync(call, $"{effect} {loss.Warning}")
+            : proposal.Columns.Count > 0 ? LossConfirmation.AskAsync(call, effect)
+            : Task.CompletedTask
+        );
         await TableCreation.ApplyAsync(call.Gateway, topic, proposal, call.Value(PartitionBy), call.Stop);
         call.Terminal.Note($"The table is being written. 'streamcoord tables attach {topic}' shows how to query it.");
     }

@@ -35,11 +35,18 @@ internal static class TierCommands
                     new Command("discard-damaged", "Give up the damaged records that no disk has, so that readers skip them.")
                     {
                         DamagedTopic,
+                        LossConfirmation.Yes,
                     },
                     DiscardAsync
                 ),
-                (new Command("unexplained", "List the objects that the cluster does not account for.") { Delete }, ListUnexplainedAsync),
-                (new Command("release-backups", "Stop keeping objects for the existing backups.") { Missing }, ReleaseAsync),
+                (
+                    new Command("unexplained", "List the objects that the cluster does not account for.") { Delete, LossConfirmation.Yes },
+                    ListUnexplainedAsync
+                ),
+                (
+                    new Command("release-backups", "Stop keeping objects for the existing backups.") { Missing, LossConfirmation.Yes },
+                    ReleaseAsync
+                ),
             ]
         );
 
@@ -141,10 +148,7 @@ internal static class TierCommands
         if (found.Problems.Count > 0)
         {
             string warning = "The damaged records that no disk has will be lost. In a compacted topic, older values may take their place.";
-            if (!await call.Terminal.ConfirmAsync(string.Join(call.Out.NewLine, [.. found.Problems, warning]), call.Stop))
-            {
-                return ExitCodes.Refused;
-            }
+            await LossConfirmation.RequireAsync(call, string.Join(call.Out.NewLine, [.. found.Problems, warning]));
             found = await call.SendAsync(TierApi.DiscardDamaged(topic));
         }
         call.Print(found, found.Problems.DefaultIfEmpty("No object is damaged."));
@@ -159,15 +163,10 @@ internal static class TierCommands
             call.Print(found, [.. found.Keys, $"Unexplained: {Describe(found)}."]);
             return ExitCodes.Done;
         }
-        if (
-            !await call.Terminal.ConfirmAsync(
-                $"This deletes {Describe(found)}. After a rollback or a loss of znodes, they hold the newer records.",
-                call.Stop
-            )
-        )
-        {
-            return ExitCodes.Refused;
-        }
+        await LossConfirmation.RequireAsync(
+            call,
+            $"This deletes {Describe(found)}. After a rollback or a loss of znodes, they hold the newer records."
+        );
         found = await call.SendAsync(TierApi.RemoveUnexplained());
         call.Print(found, $"Deleting {Describe(found)}, once no existing backup keeps them.");
         return ExitCodes.Done;
@@ -175,12 +174,13 @@ internal static class TierCommands
         static string Describe(UnexplainedObjects all) => $"{Counted.Of(all.Objects, "object")} with {Amounts.Size(all.SizeBytes)}";
     }
 
-    private static async Task<int> ReleaseAsync(Invocation call) =>
-        await call.Terminal.ConfirmAsync(
+    private static async Task<int> ReleaseAsync(Invocation call)
+    {
+        await LossConfirmation.RequireAsync(
+            call,
             $"The {(call.Value(Missing) ? "missing" : "existing")} scheduled backups "
-                + "will lose the records that retention or compaction removes.",
-            call.Stop
-        )
-            ? Print(call, await call.SendAsync(call.Value(Missing) ? TierApi.ReleaseMissingBackups() : TierApi.ReleaseBackups()))
-            : ExitCodes.Refused;
+                + "will lose the records that retention or compaction removes."
+        );
+        return Print(call, await call.SendAsync(call.Value(Missing) ? TierApi.ReleaseMissingBackups() : TierApi.ReleaseBackups()));
+    }
 }

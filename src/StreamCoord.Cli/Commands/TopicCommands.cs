@@ -165,15 +165,7 @@ internal static class TopicCommands
         {
             return ExitCodes.Done;
         }
-        if (
-            !call.Value(LossConfirmation.Yes)
-            && call.Terminal.ReadKey is not null
-            && await FindDeletionWarningAsync(call, topic) is { } warning
-            && !await call.Terminal.ConfirmAsync(warning, call.Stop)
-        )
-        {
-            throw new CliException(ExitCodes.Refused, "Nothing was deleted.");
-        }
+        await (call.Value(LossConfirmation.Yes) ? Task.CompletedTask : ConfirmDeletionAsync(call, topic));
         string[]? earlier = await ListUndoIdsAsync(call, topic);
         await call.SendAsync(v3 => v3.RemoveTopic(topic));
         call.Print(new JsonObject { ["deleted"] = topic }, $"Deleted topic {topic}.");
@@ -201,14 +193,25 @@ internal static class TopicCommands
         }
     }
 
-    // Null for a topic that is missing, or that is empty and unused. Not every client is known, so records are reason enough to ask.
-    private static async Task<string?> FindDeletionWarningAsync(Invocation call, string topic) =>
-        await TopicListCommands.FindUsageAsync(call, topic) switch
-        {
-            null => await ExistsAsync(call, topic) ? "This permanently deletes all records. The topic's usage is unknown." : null,
-            { Records: 0, TableRows: 0, Readers: [], Writers: [] } => null,
-            var usage => string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ForeignText.OneLine)),
-        };
+    // Not every client is known, so records are reason enough to ask.
+    private static async Task ConfirmDeletionAsync(Invocation call, string topic) =>
+        await (
+            await TopicListCommands.FindUsageAsync(call, topic) switch
+            {
+                null => await ExistsAsync(call, topic)
+                    ? LossConfirmation.RequireAsync(call, "This may permanently delete all records. The topic's usage is unknown.")
+                    : Task.CompletedTask,
+                { Records: 0, TableRows: 0, Readers: [], Writers: [] } => Task.CompletedTask,
+                { UndoMs: 0 } and not { Records: 0, TableRows: 0 } and var usage => LossConfirmation.RequireAsync(
+                    call,
+                    WarningOf(call, usage)
+                ),
+                var usage => LossConfirmation.WouldAsk(call) ? LossConfirmation.AskAsync(call, WarningOf(call, usage)) : Task.CompletedTask,
+            }
+        );
+
+    private static string WarningOf(Invocation call, TopicUsage usage) =>
+        string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ForeignText.OneLine));
 
     private static async Task<int> DeleteRecordsAsync(Invocation call)
     {
@@ -220,7 +223,7 @@ internal static class TopicCommands
             throw CliException.Usage("--before needs --partition for an offset, because offsets are per partition.");
         }
         IReadOnlyList<TopicUser> readers = (await TopicListCommands.FindUsageAsync(call, topic))?.Readers ?? [];
-        if (readers.Count > 0 || call.Terminal.ReadKey is not null)
+        if (readers.Count > 0 || !call.Value(LossConfirmation.Yes))
         {
             await LossConfirmation.RequireAsync(
                 call,

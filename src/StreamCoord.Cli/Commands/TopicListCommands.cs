@@ -105,7 +105,9 @@ internal static class TopicListCommands
             );
         }
         call.Print(topics, () => columns.WriteTo(call.Out));
-        return ExitCodes.Done;
+        return topics.Exists(topic => topic.Unmeasured > 0 || topic.AreGroupsIncomplete || topic.IsLagIncomplete)
+            ? throw CliException.Partial("figures")
+            : ExitCodes.Done;
     }
 
     // The short form is that of kafka-topics, which scripts parse.

@@ -21,7 +21,6 @@ internal static class UndoCommand
     private static readonly Option<bool> DryRun = new("--dry-run") { Description = "Only show what would happen." };
     private static readonly Option<bool> Overwrite = new("--overwrite") { Description = "Also replace offsets that were committed since." };
     private static readonly Option<bool> Purge = new("--purge") { Description = "Delete the kept topic permanently instead." };
-    private static readonly Option<bool> Yes = new("--yes", "-y") { Description = "Do not ask." };
 
     public static Command Create() =>
         new("undo", "Bring back a deleted topic, a group's offsets, a queue or a subtree of znodes.")
@@ -32,7 +31,7 @@ internal static class UndoCommand
             DryRun,
             Overwrite,
             Purge,
-            Yes,
+            LossConfirmation.Yes,
         };
 
     public static Task<int> RunAsync(Invocation call) =>
@@ -92,8 +91,8 @@ internal static class UndoCommand
             call.Print(plan, lines);
             return ExitCodes.Done;
         }
-        bool hasAsked = await ConfirmAsync(call, string.Join(call.Out.NewLine, lines));
-        bool overwrites = call.Value(Overwrite) || (hasAsked && plan.Overwrites is not null);
+        await LossConfirmation.AskAsync(call, string.Join(call.Out.NewLine, lines));
+        bool overwrites = call.Value(Overwrite) || (LossConfirmation.WouldAsk(call) && plan.Overwrites is not null);
         if (plan.Overwrites is not null && !overwrites)
         {
             throw new CliException(ExitCodes.Refused, "Nothing was changed. To replace the newer offsets, add --overwrite.");
@@ -105,25 +104,20 @@ internal static class UndoCommand
 
     private static async Task<int> PurgeAsync(Invocation call, string id)
     {
-        // For any other id, the silo explains the refusal.
-        if ((await call.SendAsync(UndoApi.List(kind: "topic"))).Items.FirstOrDefault(change => change.Id == id) is { } kept)
+        UndoList list = await call.SendAsync(UndoApi.List(kind: "topic"));
+        UndoableChange? kept = list.Items.FirstOrDefault(change => change.Id == id);
+        // For an id that a complete list lacks, the silo explains the refusal.
+        if (kept is not null || list.Gaps.Count > 0)
         {
-            await ConfirmAsync(
+            string topic = kept is null ? id : $"{kept.Subject.Name} that was deleted at {Show(kept.Timestamp)}";
+            await LossConfirmation.RequireAsync(
                 call,
-                $"This permanently deletes the records of the topic {kept.Subject.Name} that was deleted at {Show(kept.Timestamp)}. "
-                    + $"'streamcoord undo {id} --dry-run' shows its size."
+                $"This permanently deletes the records of the topic {topic}. 'streamcoord undo {id} --dry-run' shows its size."
             );
         }
         await call.SendAsync(UndoApi.Purge(id));
         call.Print(new JsonObject { ["purged"] = id }, $"Purged {id}.");
         return ExitCodes.Done;
-    }
-
-    /// <summary>Returns whether a person has agreed, and false in a script.</summary>
-    private static async Task<bool> ConfirmAsync(Invocation call, string warning)
-    {
-        await LossConfirmation.RequireAsync(call, warning, Yes);
-        return !call.Value(Yes) && call.Terminal.ReadKey is not null;
     }
 
     private static string Show(long timestampMs) => $"{DateTimeOffset.FromUnixTimeMilliseconds(timestampMs):u}";

@@ -26,7 +26,9 @@ internal static class ZNodeHistoryCommands
                 call.Value(Path),
                 call.Value(Since) is { } since ? call.TimeOf(since).Replace("earliest", "0", StringComparison.Ordinal) : null
             ),
-            history => history.Versions.SelectMany(Lines).Concat(history.IsComplete ? [] : ["Some versions of this period are not listed."])
+            history =>
+                history.Versions.SelectMany(Lines).Concat(history.IsComplete ? [] : ["Some versions of this period are not listed."]),
+            history => history.IsComplete
         );
 
     private static IEnumerable<string> Lines(ZNodeVersion version) =>

@@ -83,11 +83,8 @@ internal static class ZNodeImportCommand
         {
             throw CliException.Usage("--from-data-dir can be combined only with --log-dir, --path, --to and --dry-run.");
         }
-        await new ExactImport(call, SubtreeMove.Parse(call.Value(From), call.Value(To)), call.Value(DryRun)).RunAsync(
-            directory,
-            call.Value(LogDirectory)
-        );
-        return ExitCodes.Done;
+        var import = new ExactImport(call, SubtreeMove.Parse(call.Value(From), call.Value(To)), call.Value(DryRun));
+        return await import.RunAsync(directory, call.Value(LogDirectory)) ? ExitCodes.Done : ExitCodes.Refused;
     }
 
     private static async Task<int> RecreateAsync(Invocation call)

@@ -9,8 +9,13 @@ namespace StreamCoord.Cli.Output;
 /// <summary>Prints the models of the HTTP API, which contain text that other clients have chosen.</summary>
 internal static class ModelOutput
 {
-    /// <summary>Requests a model and prints it as JSON, or as lines without control characters.</summary>
-    public static async Task<int> ShowAsync<T>(this Invocation call, ApiRoute<T> route, Func<T, IEnumerable<string>> lines)
+    /// <summary>Requests a model and prints it as JSON, or as lines without control characters. An incomplete one fails.</summary>
+    public static async Task<int> ShowAsync<T>(
+        this Invocation call,
+        ApiRoute<T> route,
+        Func<T, IEnumerable<string>> lines,
+        Func<T, bool>? isComplete = null
+    )
     {
         T model = await call.SendAsync(route);
         call.Print(JsonSerializer.SerializeToNode(model, ApiJson.Of<T>())!, () =>
@@ -20,7 +25,7 @@ internal static class ModelOutput
                 call.Out.WriteLine(ForeignText.OneLine(line));
             }
         });
-        return ExitCodes.Done;
+        return isComplete?.Invoke(model) == false ? ExitCodes.Refused : ExitCodes.Done;
     }
 
     public static string Time(long timestampMs) =>

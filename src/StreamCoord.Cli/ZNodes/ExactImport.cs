@@ -13,7 +13,8 @@ internal sealed class ExactImport(Invocation call, SubtreeMove move, bool isDryR
 {
     private const int ListedMax = 20;
 
-    public async Task RunAsync(string dataDirectory, string? logDirectory)
+    /// <summary>Returns false if znodes were left out that no client creates again.</summary>
+    public async Task<bool> RunAsync(string dataDirectory, string? logDirectory)
     {
         var progress = new ProgressLine(call.Terminal);
         try
@@ -21,7 +22,9 @@ internal sealed class ExactImport(Invocation call, SubtreeMove move, bool isDryR
             progress.Show($"Reading {dataDirectory}");
             StoredState state = await DataDirectory.ReadAsync(dataDirectory, logDirectory, call.Stop);
             var selection = StoredSelection.Of(state.ZNodes, move);
-            Print(state, selection, await SendAsync(call, selection.ZNodes, state.Zxid, isDryRun, progress));
+            ZNodeImportResult result = await SendAsync(call, selection.ZNodes, state.Zxid, isDryRun, progress);
+            Print(state, selection, result);
+            return result.Reserved.Count == 0;
         }
         finally
         {

@@ -68,11 +68,11 @@ public sealed class NewNameTests(NewNameTests.Server server) : IClassFixture<New
         await using Site spare = await Site.StartAsync();
         await spare.RunAsync($"mirror create {_group} --kafka {Site.Kafka} --topic {Topic}");
         await spare.RunAsync($"mirror sync {_group} {MirrorTest.Patient}");
-        await spare.RunAsync($"mirror failover {_group} {MirrorTest.Patient}");
+        await spare.RunAsync($"mirror failover {_group} {MirrorTest.Patient} --yes");
         await Site.WriteAsync(Topic, "lost");
 
         await Site.RunAsync($"mirror create {_group} --kafka {spare.Kafka} --topic {Topic}");
-        await Site.RunAsync($"mirror resync {_group} {MirrorTest.Patient}");
+        await Site.RunAsync($"mirror resync {_group} {MirrorTest.Patient} --yes");
 
         await AssertPrivateAsync(RecordsOf($"{Topic}.unmirrored"));
     }
@@ -143,12 +143,12 @@ public sealed class NewNameTests(NewNameTests.Server server) : IClassFixture<New
         switch (way)
         {
             case Way.Undo:
-                await Site.RunAsync($"topics delete {Topic}");
+                await Site.RunAsync($"topics delete {Topic} --yes");
                 await Site.RunAsync($"topics create {Topic}");
                 await Site.UndoAsync(Topic);
                 return RecordsOf($"{Topic}-restored");
             case Way.UndoAs:
-                await Site.RunAsync($"topics delete {Topic}");
+                await Site.RunAsync($"topics delete {Topic} --yes");
                 await Site.UndoAsync(Topic, $"--as {_group}");
                 return RecordsOf(_group);
             case Way.RestoreAs:

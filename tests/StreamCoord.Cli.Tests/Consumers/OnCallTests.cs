@@ -40,10 +40,10 @@ public sealed class OnCallTests : IAsyncLifetime
         Assert.Matches($"orders:0:1 +{AppDomain.CurrentDomain.FriendlyName} +{Environment.MachineName} ", stuck.Out);
         Assert.Contains("waits at 1 record. Run 'streamcoord groups stuck billing'", (await RunAsync("groups describe billing")).Error);
         Assert.Contains($"{Environment.MachineName} waits at offset 1 of orders/0", (await RunAsync("explain group billing")).Out);
-        Assert.Contains("No member of group 'billing' reports", (await TryAsync("groups skip billing orders:0:2")).Error);
-        Assert.Equal(ExitCodes.Usage, (await TryAsync("groups skip billing orders")).Code);
+        Assert.Contains("No member of group 'billing' reports", (await TryAsync("groups skip billing orders:0:2 --yes")).Error);
+        Assert.Equal(ExitCodes.Usage, (await TryAsync("groups skip billing orders --yes")).Code);
 
-        await RunAsync("groups skip billing orders:0:1");
+        await RunAsync("groups skip billing orders:0:1 --yes");
 
         Assert.True(Assert.Single(await _server.Client.Groups.ListOffsetsAsync("billing", Stop)).Offset.Value > 1);
         await Poll.UntilAsync(() => app.Handled == "first last");
@@ -74,7 +74,7 @@ public sealed class OnCallTests : IAsyncLifetime
         await RunAsync("produce orders", "good");
         await group.ConsumerHeartbeat(new() { MemberId = "!", Epoch = GroupEpoch.Leaving });
 
-        await Poll.ForAsync(() => TryAsync("groups skip billing orders:0:0"), _ => first.Handled != "");
+        await Poll.ForAsync(() => TryAsync("groups skip billing orders:0:0 --yes"), _ => first.Handled != "");
 
         Assert.Equal("good", first.Handled);
     }
@@ -95,7 +95,7 @@ public sealed class OnCallTests : IAsyncLifetime
         await RunAsync("groups redrive billing --reason bad-b");
         await UntilAsync("groups dead billing", "dlq.billing:0:3");
         billing.Mend();
-        await RunAsync("groups purge-dead billing dlq.billing:0:0");
+        await RunAsync("groups purge-dead billing dlq.billing:0:0 --yes");
         Assert.Contains("Put 2 records back.", (await RunAsync("queues redrive billing")).Out);
 
         await Poll.UntilAsync(() => billing.Handled == "good bad-c bad-b" && shipping.Records.Length == 4);
@@ -207,7 +207,7 @@ public sealed class OnCallTests : IAsyncLifetime
         }
         await RunAsync("groups delete billing");
 
-        Assert.Contains("Purged 1 dead letter.", (await RunAsync("groups purge-dead billing")).Out);
+        Assert.Contains("Purged 1 dead letter.", (await RunAsync("groups purge-dead billing --yes")).Out);
         await RunAsync("queues delete billing.redrive");
     }
 

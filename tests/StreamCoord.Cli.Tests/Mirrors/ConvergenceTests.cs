@@ -18,7 +18,7 @@ public sealed class ConvergenceTests(TwoSites sites) : MirrorTest(sites)
         await StartAsync("a b");
 
         await Target.Group<IConsumerGroupGrain>(Name).DeleteOffsets([new(Name, 0)]);
-        await Target.RunAsync($"topics alter {Name} --delete-config retention.ms");
+        await Target.RunAsync($"topics alter {Name} --delete-config retention.ms --yes");
         await Target.RunAsync($"acls remove {acl}");
         await MoveAsync("sync");
 

@@ -14,7 +14,7 @@ public sealed class CopyTests(TwoSites sites) : MirrorTest(sites)
         await Target.RunAsync($"topics alter {Name} -c segment.ms=70000");
         await Source.RunAsync($"topics create {Name}-not");
         await Source.RunAsync($"topics create {Name}-new");
-        await Source.RunAsync($"topics alter {Name} -c segment.ms=80000 -c retention.bytes=1 -c flush.ms=5");
+        await Source.RunAsync($"topics alter {Name} -c segment.ms=80000 -c retention.bytes=1 -c flush.ms=5 --yes");
         await Source.Server.Client.Topics.SetPartitionCountAsync(Name, 2, Stop);
         await Source.RunAsync($"produce {Name} --partition 1", "c\n");
 
@@ -35,7 +35,8 @@ public sealed class CopyTests(TwoSites sites) : MirrorTest(sites)
     {
         await using var relay = new KafkaRelay(Source.Kafka);
         await Source.RunAsync(
-            $"topics alter {Name} -c cleanup.policy=compact -c segment.bytes=120 -c min.cleanable.dirty.ratio=0 -c delete.retention.ms=1"
+            $"topics alter {Name} -c cleanup.policy=compact -c segment.bytes=120 -c min.cleanable.dirty.ratio=0 "
+                + "-c delete.retention.ms=1 --yes"
         );
         await StartAsync("a1,b1", relay.Address);
 
@@ -48,7 +49,7 @@ public sealed class CopyTests(TwoSites sites) : MirrorTest(sites)
         Assert.Equal("1:b1 4:a2 6:d1 7:c4 8:e1", await Source.ReadAsync(Name));
         Assert.EndsWith("1:b1 4:a2 6:d1 7:c4 8:e1", await Target.ReadAsync(Name));
         Assert.Contains("may have missed tombstones", status);
-        await Target.RunAsync($"topics delete {Name}");
+        await Target.RunAsync($"topics delete {Name} --yes");
         await Poll.UntilAsync(async () => await Target.Server.Client.Topics.FindAsync(Name, Stop) is not null);
         await MoveAsync("sync");
         Assert.Equal(await Source.ReadAsync(Name), await Target.ReadAsync(Name));

@@ -13,11 +13,11 @@ public sealed class DeletionTests(TwoSites sites) : MirrorTest(sites)
     {
         await Source.RunAsync($"topics alter {Name} {Kept}");
         await StartAsync("a b");
-        await Source.RunAsync($"topics delete {Name}");
+        await Source.RunAsync($"topics delete {Name} --yes");
         await Source.RunAsync($"topics create {Name}");
         await AwaitStatusAsync("deleted and created again");
 
-        await Source.RunAsync($"topics delete {Name}");
+        await Source.RunAsync($"topics delete {Name} --yes");
         await Source.UndoAsync(Name);
         await Source.WriteAsync(Name, "c");
 
@@ -29,7 +29,7 @@ public sealed class DeletionTests(TwoSites sites) : MirrorTest(sites)
     {
         await StartAsync("a");
 
-        await Source.RunAsync($"topics delete {Name}");
+        await Source.RunAsync($"topics delete {Name} --yes");
 
         Assert.Contains("streamcoord.undo.ms=0", await MoveAsync("sync"));
         Assert.Contains("streamcoord.undo.ms=0", await Target.RefusalOfAsync($"mirror delete {Name}"));
@@ -41,10 +41,10 @@ public sealed class DeletionTests(TwoSites sites) : MirrorTest(sites)
         await StartAsync("a");
         await Target.RunAsync($"topics alter {Name} {Kept}");
 
-        Assert.Contains($"the mirror '{Name}' writes it", await Target.RefusalOfAsync($"topics delete {Name}"));
+        Assert.Contains($"the mirror '{Name}' writes it", await Target.RefusalOfAsync($"topics delete {Name} --yes"));
 
         await Target.RunAsync($"topics alter {Name} --config streamcoord.undo.ms=0");
-        await Target.RunAsync($"topics delete {Name}");
+        await Target.RunAsync($"topics delete {Name} --yes");
     }
 
     [Fact, RunsIn(TestTier.Soak)]

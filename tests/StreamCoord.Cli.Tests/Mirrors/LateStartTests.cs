@@ -16,7 +16,7 @@ public sealed class LateStartTests(TwoSites sites) : MirrorTest(sites)
         await Source.Partition(Name).DeleteRecords(new(4));
         await StartAsync("f");
         await Target.RunAsync($"topics alter {Name} -c streamcoord.undo.ms=3600000 -c segment.ms=7654321");
-        await Source.RunAsync($"topics delete {Name}");
+        await Source.RunAsync($"topics delete {Name} --yes");
         await Source.RunAsync($"topics create {Name}");
         await Source.WriteAsync(Name, batches);
         await AwaitStatusAsync("is stopped");
@@ -41,11 +41,11 @@ public sealed class LateStartTests(TwoSites sites) : MirrorTest(sites)
         PartitionDescription log = await Target.Partition(Name).Describe();
         await Target.Partition(Name).DeleteRecords(log.LogEndOffset);
 
-        Assert.Contains("streamcoord.undo.ms=0", await Target.RefusalOfAsync($"mirror resync {Name} --topic {Name} {Patient}"));
+        Assert.Contains("streamcoord.undo.ms=0", await Target.RefusalOfAsync($"mirror resync {Name} --topic {Name} {Patient} --yes"));
 
         Assert.Equal("0:shared", await Target.ReadAsync(Name, partition: 1));
         await Target.RunAsync($"topics alter {Name} -c streamcoord.undo.ms=0");
-        await Target.RunAsync($"topics delete {Name}");
+        await Target.RunAsync($"topics delete {Name} --yes");
         await Poll.UntilAsync(async () => !(await MoveAsync("sync")).Contains("stopped"));
         await MoveAsync("sync");
         Assert.Equal("0:a 1:b", await Target.ReadAsync(Name));

@@ -24,7 +24,7 @@ public abstract class MirrorTest(TwoSites sites) : IAsyncLifetime
     public async ValueTask DisposeAsync()
     {
         GC.SuppressFinalize(this);
-        if ((await Target.TryAsync($"mirror failover {Name} {Patient}")).Code == ExitCodes.Done)
+        if ((await Target.TryAsync($"mirror failover {Name} {Patient} --yes")).Code == ExitCodes.Done)
         {
             await Target.RunAsync($"mirror delete {Name}");
         }
@@ -35,7 +35,8 @@ public abstract class MirrorTest(TwoSites sites) : IAsyncLifetime
     internal Task<string> CreateAsync(string? kafka = null, string flags = "") =>
         Target.RunAsync($"mirror create {Name} {Flags(kafka)} {flags}", TwoSites.Password);
 
-    internal Task<string> MoveAsync(string verb) => Target.RunAsync($"mirror {verb} {Name} {Patient}");
+    internal Task<string> MoveAsync(string verb) =>
+        Target.RunAsync($"mirror {verb} {Name} {Patient} {(verb is "failover" or "resync" ? "--yes" : "")}");
 
     internal async Task StartAsync(string batches, string? kafka = null, string flags = "")
     {

@@ -117,7 +117,7 @@ public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
     public async Task AfterAFailover_TheOldClusterSavesItsTail_AndFollows(string policy)
     {
         await using var relay = new KafkaRelay(Source.Kafka);
-        await Source.RunAsync($"topics alter {Name} -c cleanup.policy={policy} -c segment.bytes=120 -c min.cleanable.dirty.ratio=0");
+        await Source.RunAsync($"topics alter {Name} -c cleanup.policy={policy} -c segment.bytes=120 -c min.cleanable.dirty.ratio=0 --yes");
         await StartAsync("a b c", relay.Address);
         relay.IsCut = true;
         await Source.WriteAsync(Name, "a-lost x,y z");
@@ -131,7 +131,7 @@ public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
         await Target.CommitAsync(Name, Name, 5);
         await Source.RunAsync($"acls add --principal User:alice --operation Read --topic {Name}");
         Assert.Contains("already has records here", await Source.RunAsync($"mirror create {Name} {Flags(Target.Kafka)}"));
-        Assert.Contains("Offsets 3 to 6", await Source.RunAsync($"mirror resync {Name} {Patient}"));
+        Assert.Contains("Offsets 3 to 6", await Source.RunAsync($"mirror resync {Name} {Patient} --yes"));
         await Source.RunAsync($"mirror promote {Name} {Patient}");
         await Source.RunAsync($"mirror delete {Name}");
 

@@ -9,7 +9,7 @@ public sealed class ProtectedCopyTests(TwoSites sites) : MirrorTest(sites)
     public async Task RecordsThatTheSourceDeletes_Stay_UntilTheirRetentionEnds()
     {
         await StartAsync("a");
-        await Target.RunAsync($"topics alter {Name} -c segment.bytes=100 -c retention.bytes=150");
+        await Target.RunAsync($"topics alter {Name} -c segment.bytes=100 -c retention.bytes=150 --yes");
         await ProtectAsync("true");
         await Source.WriteAsync(Name, "b c d e");
         await MoveAsync("sync");
@@ -57,7 +57,7 @@ public sealed class ProtectedCopyTests(TwoSites sites) : MirrorTest(sites)
         await CreateAsync();
         await AwaitStatusAsync("mirror resync");
 
-        await Target.TryAsync($"mirror resync {Name} --timeout 1");
+        await Target.TryAsync($"mirror resync {Name} --timeout 1 --yes");
 
         await AwaitStatusAsync("is protected");
         Assert.Equal("0:mine", await Target.ReadAsync(Name));
@@ -79,7 +79,7 @@ public sealed class ProtectedCopyTests(TwoSites sites) : MirrorTest(sites)
         Assert.Contains("set one here that differs from 3600000000", await MoveAsync("sync"));
         Assert.Equal("0:new", await Target.ReadAsync(Name, partition: 1));
         Assert.Contains("max.message.bytes=5000000", await Target.RunAsync($"topics describe {Name}"));
-        await Target.RunAsync($"topics alter {Name} -c retention.ms=3600000001");
+        await Target.RunAsync($"topics alter {Name} -c retention.ms=3600000001 --yes");
         Assert.DoesNotContain("Problems", await MoveAsync("promote"));
     }
 

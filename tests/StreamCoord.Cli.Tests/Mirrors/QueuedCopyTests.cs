@@ -43,7 +43,7 @@ public sealed class QueuedCopyTests(TwoSites sites) : MirrorTest(sites)
     public async Task AFullQueue_PausesTheCopy()
     {
         await StartAsync("a");
-        await Target.RunAsync($"topics alter {Name} -c segment.bytes=100 -c retention.ms=1");
+        await Target.RunAsync($"topics alter {Name} -c segment.bytes=100 -c retention.ms=1 --yes");
         await Target.RunAsync($"queues create {Name} --topic {Name} --set share.retention.wait.max.bytes=1");
         await WriteAndSyncAsync("b");
         await Source.Partition(Name).DeleteRecords(new(2));
@@ -69,7 +69,7 @@ public sealed class QueuedCopyTests(TwoSites sites) : MirrorTest(sites)
         await StartAsync("a b");
         await Target.RunAsync($"queues create {Name} --topic {Name}");
         await Target.TryAsync("problems");
-        await Source.RunAsync($"topics delete {Name}");
+        await Source.RunAsync($"topics delete {Name} --yes");
         await Source.RunAsync($"topics create {Name}");
         await AwaitStatusAsync("deleted and created again");
 

@@ -141,7 +141,7 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
 
         string status = await WhileCutAsync(relay, async () =>
         {
-            await Source.RunAsync($"topics delete {Name}");
+            await Source.RunAsync($"topics delete {Name} --yes");
             await Source.RunAsync($"topics create {Name}");
             await Source.WriteAsync(Name, batches);
             await Source.WriteAsync($"{Name}-2", "other");

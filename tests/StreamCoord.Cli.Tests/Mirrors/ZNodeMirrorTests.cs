@@ -29,12 +29,12 @@ public sealed partial class ZNodeMirrorTests
 
         relay.IsCut = true;
         Zxid unseen = await WriteAsync(old, Create("/apps/shop/tail"));
-        Assert.Contains("later changes stay there", await spare.RunAsync($"mirror failover dr {Patient}"));
+        Assert.Contains("later changes stay there", await spare.RunAsync($"mirror failover dr {Patient} --yes"));
         Assert.True(await WriteAsync(spare, Create("/apps/shop/job-", CreateMode.PersistentSequential)) > unseen);
 
         await old.RunAsync($"mirror create back --kafka {spare.Kafka} {Flags}");
         Assert.Contains("mirror resync", await old.RefusalOfAsync($"mirror promote back {Patient}"));
-        string saved = SavedPath().Match(await old.RunAsync($"mirror resync back {Patient}")).Value;
+        string saved = SavedPath().Match(await old.RunAsync($"mirror resync back {Patient} --yes")).Value;
         await AssertFollowsAsync(spare, old, "back");
         Assert.Equal("data\n", await old.RunAsync($"znodes get {saved}/apps/shop/tail"));
         Zxid last = await WriteAsync(spare, new DeleteOperation("/apps/shop/job-0000000001"));

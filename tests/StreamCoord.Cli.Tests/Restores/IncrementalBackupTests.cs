@@ -93,7 +93,7 @@ public sealed class IncrementalBackupTests : IDisposable
         await ToolAsync($"backups verify {Target} --all");
 
         // Now the silo no longer has all of its records.
-        await site.RunAsync("topics delete-records orders --partition 0 --before 1");
+        await site.RunAsync("topics delete-records orders --partition 0 --before 1 --yes");
         File.Delete(lost);
         await BackUpAsync(site);
         await Poll.ForAsync(() => site.TryAsync("problems"), found => found.Out.Contains("is missing. The 3 backups from"));
@@ -109,7 +109,7 @@ public sealed class IncrementalBackupTests : IDisposable
         await site.WriteAsync("orders", $"a{Large}");
         await BackUpAsync(site);
         string needing = Stored("*-000002-*.tar").Single();
-        await site.RunAsync("topics delete orders");
+        await site.RunAsync("topics delete orders --yes");
         await BackUpAsync(site);
 
         string hold = Path.Combine(Directory.GetDirectories(Target, "objects-*").Single(), "holds", "2-00");
@@ -174,7 +174,7 @@ public sealed class IncrementalBackupTests : IDisposable
             await site.RunAsync("topics create orders");
             await site.WriteAsync("orders", $"a{Large}");
             await BackUpAsync(site);
-            await site.RunAsync("topics delete orders");
+            await site.RunAsync("topics delete orders --yes");
             await BackUpAsync(site);
         }
         _settings.Remove("Backup:Incremental");
@@ -220,7 +220,7 @@ public sealed class IncrementalBackupTests : IDisposable
 
         await using Site next = await StartAsync(sweepsAll: false);
         await Poll.UntilAsync(() => Stored("*.batches").Except(before).Any());
-        await next.RunAsync("topics delete doomed");
+        await next.RunAsync("topics delete doomed --yes");
         _number++;
         await AwaitBackupAsync(next);
 
@@ -236,7 +236,7 @@ public sealed class IncrementalBackupTests : IDisposable
         await site.RunAsync("topics create orders -c streamcoord.table=append");
         await site.WriteAsync("orders", "a b");
         await site.LoadAsync("orders");
-        await site.RunAsync("topics delete-records orders --partition 0 --before 1");
+        await site.RunAsync("topics delete-records orders --partition 0 --before 1 --yes");
         await BackUpAsync(site);
         string[] parts = Stored("*.part");
         await BackUpAsync(site);

@@ -28,6 +28,10 @@ public sealed class RestoreConflictTests(TieredSite shared) : RestoreTest(shared
 
         Assert.Contains($"mean other schemas in this cluster: 1 of subject '{Name}-value'.", different);
         Assert.DoesNotContain("lacks", different);
+        Assert.Matches("(?s)mean other schemas.*--yes", await Site.RefusalOfAsync(Restore));
+        Assert.Null(await Site.Server.Client.Topics.FindAsync(Name, Stop));
+        await File.WriteAllTextAsync(Files.Combine("other.json"), """{"StreamCoord":{"Schemas":{"Topic":"elsewhere"}}}""", Stop);
+        Assert.Contains("this cluster uses too: 1.", await Site.RefusalOfAsync($"{Restore} --config {Files.Combine("other.json")}"));
         Assert.Contains("lacks: 2 of subject 'later-value'.", await DeclineAsync($"backups restore {Archive} --topic later"));
         await AssertNotAskedAsync(Site, $"backups restore {Archive} --topic plain");
 
@@ -44,7 +48,7 @@ public sealed class RestoreConflictTests(TieredSite shared) : RestoreTest(shared
         await Site.RunAsync($"topics create {Name}");
         await Site.WriteAsync(Name, "a b,c");
         await BackUpAsync();
-        await Site.RunAsync($"topics delete {Name}");
+        await Site.RunAsync($"topics delete {Name} --yes");
         await Site.RunAsync($"topics create {Name}");
         await Site.RunAsync($"cluster backup {Files.Combine("streamcoord-ours-000002-20200102T000000Z.tar")}");
 
@@ -58,7 +62,7 @@ public sealed class RestoreConflictTests(TieredSite shared) : RestoreTest(shared
             "It has up to 3 records.",
             await AssertNotAskedAsync(Site, $"backups restore {Archive} --topic {Name} --as {Copy}")
         );
-        Assert.Contains("would be empty", await Site.RunAsync($"{Restore} --as {Copy}-script -o json"));
+        Assert.Contains("would be empty", await Site.RunAsync($"{Restore} --as {Copy}-script -o json --yes"));
     }
 
     [Fact]
@@ -67,7 +71,7 @@ public sealed class RestoreConflictTests(TieredSite shared) : RestoreTest(shared
         await Site.RunAsync($"queues create {Name}-workers --topic {Name} --partitions 1");
         await Site.WriteAsync(Name, "finished");
         await BackUpAsync();
-        await Site.RunAsync($"topics delete {Name}");
+        await Site.RunAsync($"topics delete {Name} --yes");
 
         Assert.Contains($"Queue '{Name}-workers' reads '{Name}', and would run all its jobs", await DeclineAsync(Restore));
 

@@ -112,7 +112,7 @@ public sealed class RunningClientTests : IAsyncLifetime
         Dictionary<string, long> lost = await IssueAsync(_site);
         JsonNode session = await PostAsync(spare, "/v1/sessions", new() { ["timeout_ms"] = 40_000 });
 
-        await spare.RunAsync($"mirror {command} dr {MirrorTest.Patient}");
+        await spare.RunAsync($"mirror {command} dr {MirrorTest.Patient} {(relay.IsCut ? "--yes" : "")}");
 
         Dictionary<string, long> issued = await IssueAsync(spare);
         Assert.Empty(NotRaised(lost, issued).Intersect(command == "failover" ? ["zxid", "producer id", "schema id"] : ["schema id"]));

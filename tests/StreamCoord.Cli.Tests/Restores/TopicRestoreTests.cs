@@ -34,7 +34,7 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
         await BackUpAsync();
         string restore = $"backups restore {Archive} --topic {Name}";
         Assert.Contains("never overwrites", await Site.RefusalOfAsync(restore));
-        await Site.RunAsync($"topics delete {Name}");
+        await Site.RunAsync($"topics delete {Name} --yes");
 
         Assert.StartsWith($"Restored topic '{Name}' with 3 partitions", await Site.RunAsync(restore));
 

@@ -51,7 +51,7 @@ public sealed class TableGrowthTests : IAsyncDisposable
         await RunAsync(1, $"topics create {topic} -c streamcoord.table=append");
         await RunAsync(1, $"produce {topic}", "a\nb");
         await UntilRowsAsync(1, topic, "0:a 1:b");
-        await RunAsync(1, $"topics delete-records {topic} --before latest");
+        await RunAsync(1, $"topics delete-records {topic} --before latest --yes");
     }
 
     private async Task UntilRowsAsync(int node, string table, string expected)

@@ -19,12 +19,15 @@ public sealed class TableWarningTests
         await site.RunAsync("topics create clicks -c streamcoord.table=append");
         await site.RunAsync("produce clicks", "a\nb\n");
         Assert.Equal("0:a 1:b", await site.QueryAsync("clicks"));
-        await site.RunAsync("topics delete-records clicks --before latest");
+        await site.RunAsync("topics delete-records clicks --before latest --yes");
 
         Assert.Contains("the topic's table, with 2 rows", await DeclineAsync(site, "topics delete clicks"));
         Assert.Contains("deletes 2 rows of table", await DeclineAsync(site, "topics alter clicks -c streamcoord.table.retention.ms=1"));
 
-        Assert.Empty((await site.TryAsync("topics alter clicks -c streamcoord.table.retention.ms=86400000")).Done().Error);
+        Assert.Contains(
+            "none is due yet",
+            (await site.TryAsync("topics alter clicks -c streamcoord.table.retention.ms=86400000 --yes")).Done().Error
+        );
         Assert.Equal("0:a 1:b", await site.QueryAsync("clicks"));
     }
 
@@ -36,7 +39,7 @@ public sealed class TableWarningTests
         {
             await site.RunAsync("topics create empty -c streamcoord.key.index=true");
             await site.RunAsync($"topics create prices {Upsert}");
-            Assert.Contains("no retention", (await site.TryAsync("topics alter prices -c streamcoord.table.retention.ms=1")).Error);
+            Assert.Contains("no retention", (await site.TryAsync("topics alter prices -c streamcoord.table.retention.ms=1 --yes")).Error);
             await site.RunAsync("produce prices -K :", "apple:3\n");
             Assert.Contains("can be created again", await DeclineAsync(site, "topics alter empty -p 2"));
             Assert.Contains("a second row", await DeclineAsync(site, "topics alter prices -p 2"));

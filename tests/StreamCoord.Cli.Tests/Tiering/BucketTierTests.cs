@@ -60,7 +60,7 @@ public sealed class BucketTierTests
         await TieredSite.AwaitLocalStartAsync(site, "cold", 2);
         // Deleting needs no free space.
         link.Refusal = request => request.StartsWith("PUT", StringComparison.Ordinal) ? (507, "InsufficientStorage") : null;
-        await site.RunAsync("topics delete cold");
+        await site.RunAsync("topics delete cold --yes");
         await Poll.UntilAsync(() =>
             link.Requests.Count(request => request.StartsWith("DELETE", StringComparison.Ordinal) && request.Contains(".batches")) >= 2
         );

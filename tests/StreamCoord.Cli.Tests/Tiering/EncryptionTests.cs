@@ -45,7 +45,8 @@ public sealed class EncryptionTests : IDisposable
             await Poll.ForAsync(() => site.RunAsync("tier status orders"), status => status.Contains($"lacks the key {id}"));
             string verify = $"backups verify {Tier}{(keys is "" ? "" : $" --key-file {keys}")}";
             foreach (
-                string line in (string[])["tier verify", "tier discard-damaged orders", $"cluster backup {_files.Combine("a")}", verify]
+                string line in (string[])
+                    ["tier verify", "tier discard-damaged orders --yes", $"cluster backup {_files.Combine("a")}", verify]
             )
             {
                 string refusal = await site.RefusalOfAsync(line);

@@ -25,12 +25,12 @@ public sealed class StoreOwnerTests : IDisposable
         string[] objects = ListObjects();
 
         await using Site copy = await StartAsync("copy");
-        await copy.RunAsync("topics delete doomed");
+        await copy.RunAsync("topics delete doomed --yes");
         await copy.WriteAsync("kept", "copy");
         await Poll.ForAsync(() => copy.RunAsync("tier status kept"), status => status.Contains("storage branch-off"));
-        Assert.Contains("another cluster", await copy.RefusalOfAsync("tier unexplained --delete"));
+        Assert.Contains("another cluster", await copy.RefusalOfAsync("tier unexplained --delete --yes"));
         Assert.Equal("0:k 1:copy", await copy.ReadAsync("kept"));
-        Assert.Equal("No other cluster has a claim. Nothing was changed.\n", await original.RunAsync("storage take-over"));
+        Assert.Equal("No other cluster has a claim. Nothing was changed.\n", await original.RunAsync("storage take-over --yes"));
 
         Assert.Contains("continues in the folder", await copy.RunAsync("storage branch-off"));
         await TieredSite.AwaitLocalStartAsync(copy, "kept", 2);
@@ -38,7 +38,7 @@ public sealed class StoreOwnerTests : IDisposable
         Assert.Empty(objects.Except(ListObjects()));
         Assert.Equal(("0:d", "0:n"), (await original.ReadAsync("doomed"), await original.ReadAsync("newer")));
 
-        await original.RunAsync("topics delete kept");
+        await original.RunAsync("topics delete kept --yes");
         await Poll.UntilAsync(() => objects.Except(ListObjects()).Count() == 1);
         Assert.Contains("Intact: 2 objects", await copy.RunAsync("tier verify kept"));
     }
@@ -51,7 +51,7 @@ public sealed class StoreOwnerTests : IDisposable
         string[] objects = ListObjects();
         await using (Site copy = await StartAsync("copy"))
         {
-            await copy.RunAsync("topics delete doomed");
+            await copy.RunAsync("topics delete doomed --yes");
             await Poll.ForAsync(() => copy.RunAsync("problems"), problems => problems.Contains("storage take-over"));
         }
         Directory.Move(_files.Combine("original"), _files.Combine("renamed"));
@@ -145,7 +145,7 @@ public sealed class StoreOwnerTests : IDisposable
         {
             await Poll.ForAsync(() => cluster.RunAsync(2, "problems"), found => found.Out.Contains("was last used by another cluster"));
             Assert.Equal(claims, ListClaims());
-            Assert.Contains("now owns its backups", (await cluster.RunAsync(2, "storage take-over")).Out);
+            Assert.Contains("now owns its backups", (await cluster.RunAsync(2, "storage take-over --yes")).Out);
         }
         await Poll.UntilAsync(() => ListClaims().Except(claims).Any());
         await Poll.ForAsync(() => cluster.RunAsync(1, "problems"), found => !found.Out.Contains("storage take-over"));
@@ -192,8 +192,8 @@ public sealed class StoreOwnerTests : IDisposable
             problems => problems.Contains($"folder '{Path.GetFileName(folder)}'") && problems.Contains("The newest backup refers")
         );
         await Poll.UntilAsync(() => Directory.GetFiles(Path.Combine(folder, "owner"), "hold.*") is [_]);
-        await original.RunAsync("tier release-backups");
-        await original.RunAsync("topics delete orders");
+        await original.RunAsync("tier release-backups --yes");
+        await original.RunAsync("topics delete orders --yes");
         await Poll.ForAsync(() => original.TryAsync("znodes ls /streamcoord/tier/deletions"), listed => listed.Out.Trim().Length > 2);
         // By the end of an upload, which takes a second, the sweep has had several rounds.
         await UploadAsync(original, "later", "l");
@@ -224,12 +224,13 @@ public sealed class StoreOwnerTests : IDisposable
 
         await using Site rolledBack = await StartAsync("copy", backsUp: true);
         await Poll.ForAsync(() => ProblemsOfAsync(rolledBack), problems => problems.Split("storage take-over").Length == 3);
-        Assert.Contains("now owns the folder", await rolledBack.RunAsync("storage take-over"));
+        Assert.Contains("now owns the folder", await rolledBack.RunAsync("storage take-over --yes"));
         await AwaitBackupsAsync(2);
         await Poll.ForAsync(() => ProblemsOfAsync(rolledBack), problems => problems.Contains("1 object(s)"));
         Assert.Contains("Unexplained: 1 object", await rolledBack.RunAsync("tier unexplained"));
-        await rolledBack.RunAsync("tier unexplained --delete");
-        await rolledBack.RunAsync("topics delete doomed");
+        Assert.Contains("or add --yes.", await rolledBack.RefusalOfAsync("tier unexplained --delete"));
+        await rolledBack.RunAsync("tier unexplained --delete --yes");
+        await rolledBack.RunAsync("topics delete doomed --yes");
         await Poll.UntilAsync(() => ListObjects("*").Any(file => file.Contains("trash")));
         // Every site has authorization without logins.
         await Poll.ForAsync(
@@ -238,7 +239,7 @@ public sealed class StoreOwnerTests : IDisposable
         );
 
         Assert.Contains("is intact", (await VerifyAsync(newer)).Done().Out);
-        await rolledBack.RunAsync("tier release-backups");
+        await rolledBack.RunAsync("tier release-backups --yes");
         await Poll.UntilAsync(() => ListObjects().Length == 1);
         ToolResult verified = await VerifyAsync(newer);
         Assert.Equal((ExitCodes.Damaged, true), (verified.Code, verified.Out.Contains("It needs 2 object(s)")));
@@ -260,7 +261,7 @@ public sealed class StoreOwnerTests : IDisposable
 
         await Poll.ForAsync(() => site.RunAsync("tier status kept"), status => status.Contains("it is an older copy"));
         Assert.Equal(objects, ListObjects());
-        Assert.Contains("now owns the folder", await site.RunAsync("storage take-over"));
+        Assert.Contains("now owns the folder", await site.RunAsync("storage take-over --yes"));
         Assert.DoesNotContain("older copy", await site.RunAsync("tier status"));
         await TieredSite.AwaitLocalStartAsync(site, "kept", 2);
         Directory.Move(Tier, _files.Combine("unmounted"));
@@ -278,7 +279,7 @@ public sealed class StoreOwnerTests : IDisposable
         await using (Site site = await StartAsync("original", backsUp: true))
         {
             await AwaitVerifiedAsync(site);
-            await site.RunAsync("topics delete doomed");
+            await site.RunAsync("topics delete doomed --yes");
         }
         Directory.Move(Backups, _files.Combine("unmounted"));
         await using (Site site = await StartAsync("original", backsUp: true))
@@ -288,7 +289,7 @@ public sealed class StoreOwnerTests : IDisposable
             await Poll.UntilAsync(() => ListObjects("*").Any(file => file.Contains("trash")));
             Assert.Contains("is intact", (await VerifyAsync(_files.Combine("unmounted"))).Done().Out);
             Assert.Contains("Name the tier", (await Tool.RunAsync(["backups", "verify", _files.Combine("unmounted")])).Error);
-            await site.RunAsync("tier release-backups --missing");
+            await site.RunAsync("tier release-backups --missing --yes");
             await Poll.UntilAsync(() => ListObjects().Length == 1);
         }
     }

@@ -27,7 +27,7 @@ public sealed class TierRestoreTests
         {
             await Poll.UntilAsync(() => Directory.GetFiles(tier, "*.tar").Length == 1);
             Assert.Contains("kept for 1 backup", await site.RunAsync("tier status"));
-            await site.RunAsync("topics delete orders");
+            await site.RunAsync("topics delete orders --yes");
             await Poll.UntilAsync(() => Directory.Exists(Path.Combine(original, "trash")));
         }
         Assert.InRange(new FileInfo(Directory.GetFiles(tier, "*.tar")[0]).Length, 1, large.Length / 2);

@@ -59,7 +59,7 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
         Assert.Equal(ErrorCode.KafkaStorageError, (await Site.Partition("damaged").Fetch(new(Offset.Zero, 1, 0))).Error);
         Assert.Contains(Path.GetFileName(file), await Site.RunAsync("tier status"));
 
-        await Site.RunAsync("topics delete damaged");
+        await Site.RunAsync("topics delete damaged --yes");
         await Poll.UntilAsync(() => !File.Exists(file));
     }
 
@@ -82,7 +82,8 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
         await File.WriteAllBytesAsync(Directory.GetFiles(folder).Single(), [1], Stop);
         Assert.Contains("discard-damaged", (await Site.TryAsync("tier verify mended")).Out);
         Assert.Contains("no disk has its records", await Site.RunAsync("tier status mended"));
-        Assert.Contains("given up", await Site.RunAsync("tier discard-damaged mended"));
+        Assert.Contains("or add --yes.", await Site.RefusalOfAsync("tier discard-damaged mended"));
+        Assert.Contains("given up", await Site.RunAsync("tier discard-damaged mended --yes"));
         Assert.DoesNotContain("no disk has its records", await Site.RunAsync("tier status mended"));
         await Site.WriteAsync("mended", "c");
         Assert.Equal("2:c", await Site.ReadAsync("mended"));
@@ -115,12 +116,13 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
             await DeclineAsync("topics alter asked -c remote.storage.enable=false -c remote.log.delete.on.disable=true")
         );
         Assert.Contains("Of about 3 records", await DeclineAsync("topics alter asked -c cleanup.policy=compact"));
-        await Site.RunAsync("topics alter asked -c cleanup.policy=compact,delete -c min.compaction.lag.ms=86400000");
+        await Site.RunAsync("topics alter asked -c cleanup.policy=compact,delete -c min.compaction.lag.ms=86400000 --yes");
         Assert.Contains("none without a key", await DeclineAsync("topics alter asked --delete-config min.compaction.lag.ms"));
         Assert.Contains("deletes about", await DeclineAsync("cluster config 1 --set log.retention.ms=0"));
         Assert.Equal("0:a 1:b 2:c", await Site.ReadAsync("asked"));
-        Assert.Equal("", (await Site.TryAsync("topics alter asked -c retention.ms=3600000")).Done().Error);
-        Assert.Contains("deletes about 3 records", (await Site.TryAsync("topics alter asked -c retention.ms=0")).Done().Error);
+        Assert.Contains("sooner, although none is due yet", await DeclineAsync("topics alter asked -c retention.ms=3600000"));
+        Assert.Equal("", (await Site.TryAsync("topics alter asked -c retention.ms=-1")).Done().Error);
+        Assert.Contains("deletes about 3 records", (await Site.TryAsync("topics alter asked -c retention.ms=0 --yes")).Done().Error);
 
         async Task<string> DeclineAsync(string line)
         {
@@ -154,7 +156,7 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
             await TieredSite.AwaitLocalStartAsync(Site, "emptied", i);
         }
 
-        await Site.RunAsync("topics alter emptied -c cleanup.policy=compact");
+        await Site.RunAsync("topics alter emptied -c cleanup.policy=compact --yes");
 
         await Poll.UntilAsync(async () => await Site.ReadAsync("emptied") == "11:a12");
     }
@@ -164,13 +166,13 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
     {
         string folder = await UploadAsync("off", "a b");
         Assert.Contains("Set local.retention.bytes to -2", await Site.RefusalOfAsync("topics alter off -c remote.log.copy.disable=true"));
-        Assert.Contains("must not exceed", await Site.RefusalOfAsync("topics alter off -c local.retention.ms=2 -c retention.ms=1"));
-        Assert.Contains("remote.log.delete.on.disable", await Site.RefusalOfAsync("topics alter off -c remote.storage.enable=false"));
+        Assert.Contains("must not exceed", await Site.RefusalOfAsync("topics alter off -c local.retention.ms=2 -c retention.ms=1 --yes"));
+        Assert.Contains("remote.log.delete.on.disable", await Site.RefusalOfAsync("topics alter off -c remote.storage.enable=false --yes"));
         await Site.RunAsync("topics alter off -c remote.log.copy.disable=true -c local.retention.bytes=-2");
         await Site.WriteAsync("off", "c");
         Assert.Equal("0:a 1:b 2:c", await Site.ReadAsync("off"));
 
-        await Site.RunAsync("topics alter off -c remote.storage.enable=false -c remote.log.delete.on.disable=true");
+        await Site.RunAsync("topics alter off -c remote.storage.enable=false -c remote.log.delete.on.disable=true --yes");
 
         await Poll.UntilAsync(() => Directory.GetFiles(folder).Length == 0);
         Assert.Equal("2:c", await Site.ReadAsync("off"));

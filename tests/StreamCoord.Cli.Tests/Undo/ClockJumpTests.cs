@@ -49,8 +49,8 @@ public sealed partial class ClockJumpTests
         await site.Partition("week").Maintain();
         Assert.Equal(Offset.Zero, (await site.Partition("week").Describe()).LogStartOffset);
 
-        Assert.Contains("Check its id", await site.RefusalOfAsync("cluster confirm-clock 7"), StringComparison.Ordinal);
-        await site.RunAsync("cluster confirm-clock 1");
+        Assert.Contains("Check its id", await site.RefusalOfAsync("cluster confirm-clock 7 --yes"), StringComparison.Ordinal);
+        await site.RunAsync("cluster confirm-clock 1 --yes");
 
         await Poll.UntilAsync(async () =>
         {

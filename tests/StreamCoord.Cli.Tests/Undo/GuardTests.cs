@@ -31,7 +31,7 @@ public sealed class GuardTests(UndoSite fixture) : IClassFixture<UndoSite>
 
         foreach (string line in refused)
         {
-            Assert.Contains("Topic 'ledger' is protected", await Site.RefusalOfAsync(line), StringComparison.Ordinal);
+            Assert.Contains("Topic 'ledger' is protected", await Site.RefusalOfAsync($"{line} --yes"), StringComparison.Ordinal);
         }
         await Site.RunAsync("""znodes set /config/topics/ledger {"version":1,"config":{"retention.ms":"1"}}""");
         await RequestByZNodeAsync("ledger");
@@ -84,7 +84,7 @@ public sealed class GuardTests(UndoSite fixture) : IClassFixture<UndoSite>
     [InlineData("skipped", "queues reset skipped skipped --to latest")]
     [InlineData("purged", "queues purge purged --yes")]
     [InlineData("dropped", "queues delete dropped --yes")]
-    [InlineData("released", "queues config released --set share.retention.wait.enable=false")]
+    [InlineData("released", "queues config released --set share.retention.wait.enable=false --yes")]
     public async Task NoOperationOnAQueue_TakesARecordFromAProtectedTopic(string name, string operation)
     {
         await Site.RunAsync($"topics create {name} -c streamcoord.delete.finished.jobs=true -c segment.bytes=100");

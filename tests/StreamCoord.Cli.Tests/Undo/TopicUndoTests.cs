@@ -167,11 +167,11 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
             "0"
         );
         Assert.True(Directory.Exists(log));
-        await Site.RunAsync($"topics delete {topic}");
+        await Site.RunAsync($"topics delete {topic} --yes");
         await Site.RunAsync($"topics create {topic}");
         await Site.WriteAsync(topic, "new");
 
-        await (undoMs > 1 ? Site.UndoAsync(topic, "--purge") : Task.CompletedTask);
+        await (undoMs > 1 ? Site.UndoAsync(topic, "--purge --yes") : Task.CompletedTask);
 
         await Poll.UntilAsync(() => !Directory.Exists(log));
         Assert.Empty(await Site.ListUndoAsync(topic));
@@ -186,7 +186,7 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
         await Site.RunAsync($"topics create {topic}");
         await Site.RunAsync($"queues create {topic}-workers --topic {topic}");
         await Site.WriteAsync(topic, "first second");
-        await Site.RunAsync($"queues cancel {topic}-workers {topic}:0:0");
+        await Site.RunAsync($"queues cancel {topic}-workers {topic}:0:0 --yes");
         await Site.RunAsync($"topics delete {topic}");
         await Site.RunAsync($"queues describe {topic}-workers");
 
@@ -229,7 +229,7 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
             await before.RunAsync("topics delete cold");
         }
         await using Site site = await UndoSite.StartAsync(tier.Path, data.Path);
-        await site.RunAsync("tier unexplained --delete");
+        await site.RunAsync("tier unexplained --delete --yes");
 
         await site.UndoAsync("cold", "--as warm");
 

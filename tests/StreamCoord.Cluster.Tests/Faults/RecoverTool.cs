@@ -10,5 +10,6 @@ internal static class RecoverTool
         Path.Combine(["src", "StreamCoord.Cli", .. AppContext.BaseDirectory.TrimEnd('/').Split('/')[^3..], "streamcoord.dll"])
     );
 
-    public static Task RunAsync(params string[] options) => SystemTool.RunAsync("dotnet", [Tool, "cluster", "recover", .. options]);
+    public static Task RunAsync(params string[] options) =>
+        SystemTool.RunAsync("dotnet", [Tool, "cluster", "recover", "--yes", .. options]);
 }

@@ -104,7 +104,7 @@ public sealed class ProtectionTests
 
     private static async Task AssertHttpRefusesAsync(RegistryServer registry)
     {
-        ToolResult deletion = await Tool.RunAsync(["topics", "delete", Topic, "--url", registry.Url]);
+        ToolResult deletion = await Tool.RunAsync(["topics", "delete", Topic, "--yes", "--url", registry.Url]);
         Assert.Contains("internal topic of the schema registry", deletion.Error, StringComparison.Ordinal);
         using HttpResponseMessage records = await registry.Http.DeleteAsync("/v1/topics/_schemas/partitions/0/records?before=1");
         Assert.Equal(HttpStatusCode.BadRequest, records.StatusCode);

@@ -64,9 +64,11 @@ internal sealed class ConfigPreviewResource(
     private async Task<string?> WarnOfRowsAsync(string topic, long retentionMs, CancellationToken stop)
     {
         long? rows;
+        bool hasRows = false;
         try
         {
             rows = tables is null ? 0 : await tables.CountExpiredAsync(topic, retentionMs, stop);
+            hasRows = rows == 0 && tables is not null && await tables.CountExpiredAsync(topic, 0, stop) != 0;
         }
         catch (IOException)
         {
@@ -74,7 +76,7 @@ internal sealed class ConfigPreviewResource(
         }
         return rows switch
         {
-            0 => null,
+            0 => hasRows ? $"This change deletes the rows of table '{topic}' sooner, although none is due yet." : null,
             null => $"This change may delete rows of table '{topic}' that could not be counted.",
             _ => $"This change deletes {Counted.Of(rows, "row")} of table '{topic}'.",
         };
@@ -108,6 +110,9 @@ internal sealed class ConfigPreviewResource(
             deleted > 0 && !Array.TrueForAll(affected, each => each.Change.LeavesTier)
                 ? "Retention removes whole segments, so some may stay readable until the rest of their segment is due."
                 : null,
+            deleted == 0 && all.Exists(each => each.Count?.GoesSooner == true)
+                ? $"This change deletes the records of {where} sooner, although none is due yet."
+                : null,
             compacted > 0
                 ? $"Of about {Counted.Of(compacted, "record")} of {where}, compaction will keep only the newest of each key, and none "
                     + "without a key."
@@ -138,9 +143,10 @@ internal sealed class ConfigPreviewResource(
             ? both.RemoteBytes + both.PendingBytes
             : log.SizeBytes;
         (Offset cut, long limitBytes) = (cuts.Max()!.Value, change.RetentionBytes ?? long.MaxValue);
+        bool goesSooner = change.Shortens && log.HighWatermark > log.LogStartOffset;
         if (cut <= log.LogStartOffset && limitBytes >= sizeBytes && !change.CompactsMore)
         {
-            return new Count(0, 0);
+            return new Count(0, 0, goesSooner);
         }
         var sample = new LogSample(log.LogStartOffset, log.HighWatermark, sizeBytes, Math.Max(1, reads));
         while (sample.Next is { } from)
@@ -151,7 +157,8 @@ internal sealed class ConfigPreviewResource(
         }
         return new Count(
             Math.Max(sample.CountBefore(cut), sample.CountOver(limitBytes)),
-            change.CompactsMore ? sample.CountBefore(log.HighWatermark) : 0
+            change.CompactsMore ? sample.CountBefore(log.HighWatermark) : 0,
+            goesSooner
         );
 
         async Task<Offset?> FindAsync(long timestampMs) =>
@@ -160,5 +167,5 @@ internal sealed class ConfigPreviewResource(
                 : null;
     }
 
-    private sealed record Count(long Deleted, long Compacted);
+    private sealed record Count(long Deleted, long Compacted, bool GoesSooner = false);
 }

@@ -8,9 +8,13 @@ namespace StreamCoord.Gateway.Http.Topics;
 /// <param name="RetentionBytes">The new size limit if it is stricter, or null.</param>
 /// <param name="LeavesTier">Whether tiering is turned off.</param>
 /// <param name="CompactsMore">Whether compaction is turned on, or spares fewer of the newest records.</param>
-internal sealed record RetentionChange(long? RetentionMs, long? RetentionBytes, bool LeavesTier, bool CompactsMore)
+/// <param name="DeletesFinished">Whether records begin to be deleted once their jobs are finished.</param>
+internal sealed record RetentionChange(long? RetentionMs, long? RetentionBytes, bool LeavesTier, bool CompactsMore, bool DeletesFinished)
 {
-    public bool KeepsAll => this is { RetentionMs: null, RetentionBytes: null, LeavesTier: false, CompactsMore: false };
+    /// <summary>Whether records go sooner, even if none is due yet.</summary>
+    public bool Shortens => RetentionMs is not null || RetentionBytes is not null || DeletesFinished;
+
+    public bool KeepsAll => !(Shortens || LeavesTier || CompactsMore);
 
     /// <summary>Compares two configurations, each with the values that it inherits.</summary>
     public static RetentionChange Between(IReadOnlyDictionary<string, string> present, IReadOnlyDictionary<string, string> wanted)
@@ -19,7 +23,8 @@ internal sealed record RetentionChange(long? RetentionMs, long? RetentionBytes, 
             Stricter(TopicConfigs.RetentionMs),
             Stricter(TopicConfigs.RetentionBytes),
             TierConfigs.IsEnabled(present) && !TierConfigs.IsEnabled(wanted),
-            CompactionLagOf(wanted) < CompactionLagOf(present)
+            CompactionLagOf(wanted) < CompactionLagOf(present),
+            DeletesFinishedIn(wanted) && !DeletesFinishedIn(present)
         );
 
         long? Stricter(string name) => LimitOf(wanted, name) is var limit && limit < LimitOf(present, name) ? limit : null;
@@ -43,6 +48,9 @@ internal sealed record RetentionChange(long? RetentionMs, long? RetentionBytes, 
         && TopicConfigs.Number(configs, name) is >= 0 and var limit
             ? limit
             : long.MaxValue;
+
+    private static bool DeletesFinishedIn(IReadOnlyDictionary<string, string> configs) =>
+        bool.TryParse(TopicConfigs.Value(configs, TopicConfigs.DeletesFinished), out bool isOn) && isOn;
 
     private static long CompactionLagOf(IReadOnlyDictionary<string, string> configs) =>
         HasPolicy(configs, "compact") ? TopicConfigs.Number(configs, TopicConfigs.MinCompactionLagMs) : long.MaxValue;

@@ -1,8 +1,12 @@
+using System.Data.Common;
 using System.Formats.Tar;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Backups;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
+using StreamCoord.Grains.Tables;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Backups;
@@ -11,6 +15,8 @@ namespace StreamCoord.Grains.Backups;
 internal sealed partial class Backup(
     IGrainFactory grains,
     LeadershipCache rows,
+    IClusterStore cluster,
+    LocalTables? tables,
     BackupPauses pauses,
     BackupManifest manifest,
     IReadOnlyList<PartitionCut> cuts,
@@ -50,20 +56,61 @@ internal sealed partial class Backup(
 
     public BackupPauses Pauses => pauses;
 
+    /// <summary>What the written archive lacks, or null.</summary>
+    public string? Gap { get; private set; }
+
     /// <inheritdoc/>
     public async Task WriteAsync(Stream output, CancellationToken cancellationToken)
     {
         await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
         var files = new BackupFiles(archive, manifest.TakenAt);
+        Task<(IReadOnlyList<StoredGrain>?, string?)> reading = ReadSubscriptionsAsync();
         await pauses.KeepDuringAsync(stop => CopyAsync(files, stop), FindNeeds, cancellationToken);
         pauses.FailIfLapsed(_missed);
-        BackupManifest written = _tier is null ? manifest : manifest with { Version = BackupManifest.TieredVersion, Tier = _tier };
+        await CopyTablesAsync(files, cancellationToken);
+        (IReadOnlyList<StoredGrain>? subscriptions, string? failure) = await reading;
+        Gap = failure is null ? null : $"It lacks the stream subscriptions, because {failure}";
+        BackupManifest written = manifest with
+        {
+            Version = _tier is null ? manifest.Version : BackupManifest.TieredVersion,
+            Tier = _tier,
+            Subscriptions = subscriptions,
+            Gap = Gap,
+        };
         await files.WriteAsync(BackupManifest.FileName, written.ToBytes(), cancellationToken);
         LogWritten(logger, manifest.BackupId, files.WrittenBytes);
     }
 
+    /// <summary>An outage of the cluster's store must not keep the records from being backed up, so it is returned as a clause.</summary>
+    public async Task<(IReadOnlyList<StoredGrain>? Subscriptions, string? Failure)> ReadSubscriptionsAsync()
+    {
+        try
+        {
+            return (await cluster.ListGrainsAsync(), null);
+        }
+        catch (DbException failure)
+        {
+            return (null, $"the {cluster.Name} failed: {failure.Message}");
+        }
+    }
+
     /// <inheritdoc/>
-    public async ValueTask DisposeAsync() => await pauses.EndAsync();
+    public async ValueTask DisposeAsync()
+    {
+        tables?.Release(manifest.BackupId);
+        await pauses.EndAsync();
+    }
+
+    private async Task CopyTablesAsync(BackupFiles files, CancellationToken cancellationToken)
+    {
+        foreach ((string path, long sizeBytes) in tables is null ? [] : await tables.ListAsync(cancellationToken))
+        {
+            if (BackupCopies.IsPath(path) && await tables!.TryReadAsync(path, 0, sizeBytes, cancellationToken) is { } content)
+            {
+                await files.WriteAsync($"{BackupCopies.FilesRoot}/{path}", content, cancellationToken);
+            }
+        }
+    }
 
     private async Task CopyAsync(BackupFiles files, CancellationToken cancellationToken)
     {

@@ -43,9 +43,13 @@ internal sealed record BackupManifest(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public BackupCopies? Objects { get; init; }
 
-    /// <summary>The state of Orleans' stream subscriptions. Only an incremental backup has it.</summary>
+    /// <summary>The state of Orleans' stream subscriptions. Older archives lack it.</summary>
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
     public IReadOnlyList<StoredGrain>? Subscriptions { get; init; }
+
+    /// <summary>What could not be read when the backup was taken, as a sentence; null if nothing is missing.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Gap { get; init; }
 
     /// <summary>Returns the manifest that goes with the files which were made from the objects.</summary>
     public BackupManifest WithoutObjects() => this with { Version = Tier is null ? CompleteVersion : TieredVersion, Objects = null };

@@ -4,6 +4,7 @@ using StreamCoord.Figures;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Tables;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Backups;
@@ -22,9 +23,11 @@ internal sealed partial class Backups(
     IClusterManifestProvider manifests,
     ServiceTree tree,
     ClusterIdentity identity,
+    IClusterStore cluster,
     TimeProvider time,
     ILogger<Backups> logger,
-    ISiloSecurity? security = null
+    ISiloSecurity? security = null,
+    LocalTables? tables = null
 ) : IBackups
 {
     private const int AttemptsMax = 3;
@@ -90,12 +93,15 @@ internal sealed partial class Backups(
             return Refused("Reading the partition end offsets timed out, or cluster membership changed.");
         }
         LogTaken(logger, id, zxid, noted.All.Count, alive.Length, time.GetElapsedTime(started).TotalMilliseconds);
+        tables?.Hold(id, zxid);
         return new BackupReply(
             ErrorCode.None,
             null,
             new Backup(
                 grains,
                 rows,
+                cluster,
+                tables,
                 new BackupPauses(
                     id,
                     [.. alive.Select(replica => replica.Node)],

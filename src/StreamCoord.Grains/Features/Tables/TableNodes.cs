@@ -13,7 +13,7 @@ namespace StreamCoord.Grains.Tables;
 internal sealed class TableNodes(ServiceTree tree, TimeProvider time, Attempts attempts) : ITableDeletions, ITierTenant
 {
     private const string Root = "/streamcoord/tables";
-    private const string States = $"{Root}/topics";
+    public const string States = $"{Root}/topics";
     private const string Deletions = $"{Root}/deletions";
     private const int Missing = -1;
 

@@ -7,12 +7,6 @@ using StreamCoord.Tables;
 
 namespace StreamCoord.Grains.Tables;
 
-/// <summary>A silo's place for tables without a tier. Immutable.</summary>
-/// <param name="Store">A directory in the data directory.</param>
-/// <param name="IsStandalone">Whether new tables may use it. In a cluster, the other silos could not read them.</param>
-/// <param name="WasUsed">Whether the directory existed when the silo started.</param>
-internal sealed record LocalTables(IObjectStore Store, bool IsStandalone, bool WasUsed);
-
 /// <summary>
 /// Puts tables into the cluster's folder of the tier, under the tier's rules for ownership and backups. A standalone silo without a tier
 /// uses its data directory. Thread-safe.
@@ -39,7 +33,7 @@ internal sealed class TableStores(
     // A tier's folder always has a '-', before its random part.
     private const string LocalPrefix = "local.";
 
-    // A restored or replaced data directory has another incarnation, and lacks the files.
+    // A restored or replaced data directory has another incarnation.
     private readonly string _localOwner = $"{LocalPrefix}{identity.Incarnation.Value:n}";
 
     private readonly IObjectStore? _tierStore = tier is null ? null : EncryptedObjects.Around(tier.Store, keys);
@@ -66,22 +60,24 @@ internal sealed class TableStores(
         return owner;
     }
 
-    public bool IsOnThisSilo(string owner) => owner == _localOwner;
+    // Only the silo that began the cluster can have the directory. Another owner's files in it have come with a backup.
+    public bool IsOnThisSilo(string owner) => owner == _localOwner || (IsLocal(owner) && local.WasUsed);
 
     public bool IsOnOtherSilo(string owner) => IsLocal(owner) && !IsOnThisSilo(owner) && !local.IsStandalone;
 
     public TableFolder Open(string owner, string table) =>
         !IsLocal(owner)
             ? FolderIn(_tierStore ?? throw new TableException(InTier), owner, table)
-            // A standalone silo that was restored from an archive finds nothing in another owner's folder, and builds the table again.
-            : new(IsOnOtherSilo(owner) ? throw new TableException(OnOtherSilo) : local.Store, $"{table}.{owner}/");
+            // A standalone silo that was restored without the files finds nothing in that folder, and builds the table again.
+            : LocalFolderIn(IsOnOtherSilo(owner) ? throw new TableException(OnOtherSilo) : local.Store, owner, table);
 
     public async Task<DeletionVerdict> JudgeAsync(string owner, long zxid)
     {
         if (IsLocal(owner))
         {
-            // Another owner's files can have come with a backup.
-            return owner == _localOwner || local is { IsStandalone: true, WasUsed: true } ? DeletionVerdict.Delete : DeletionVerdict.Forget;
+            return !IsOnThisSilo(owner) ? DeletionVerdict.Forget
+                : local.IsHeld(zxid) ? DeletionVerdict.Wait
+                : DeletionVerdict.Delete;
         }
         if (folder is null)
         {
@@ -101,6 +97,8 @@ internal sealed class TableStores(
     }
 
     public static TableFolder FolderIn(IObjectStore tier, string owner, string table) => new(tier, $"{owner}/tables/{table}/");
+
+    public static TableFolder LocalFolderIn(IObjectStore directory, string owner, string table) => new(directory, $"{table}.{owner}/");
 
     public static bool IsLocal(string owner) => owner.StartsWith(LocalPrefix, StringComparison.Ordinal) && !owner.Contains('-');
 }

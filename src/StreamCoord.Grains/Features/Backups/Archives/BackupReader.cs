@@ -17,8 +17,8 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
     /// <summary>Above the size of a segment. A larger file is a single batch.</summary>
     private const int FileBytesMax = 64 * 1024 * 1024;
 
-    /// <summary>That of an incremental backup has about 10 kB for each busy partition.</summary>
-    private const int ManifestBytesMax = 1024 * 1024 * 1024;
+    /// <summary>Above the size of a table's file. An incremental backup's manifest has about 10 kB for each busy partition.</summary>
+    private const int OtherBytesMax = 1024 * 1024 * 1024;
     private const int ChunkBytes = 1024 * 1024;
 
     private readonly HashSet<string> _stateFiles = [];
@@ -39,8 +39,11 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
     /// <summary>Selects the topics whose objects are read, by name. An archive that has its records passes on all.</summary>
     public Func<string, bool> WantsTopic { get; init; } = _ => true;
 
-    /// <summary>If set, receives the relative path and each part of the files of an incremental backup's tables, in order.</summary>
-    public Action<string, ReadOnlyMemory<byte>>? ExtractPart { get; init; }
+    /// <summary>If set, it is like <see cref="ExtractAsync"/> for the tables' files, which follow the log files.</summary>
+    public Func<string, ReadOnlyMemory<byte>, Task>? ExtractTableFileAsync { get; init; }
+
+    /// <summary>Whether the objects of an incremental backup's tables are read for <see cref="ExtractTableFileAsync"/>.</summary>
+    public bool WantsTableObjects { get; init; } = true;
 
     [GeneratedRegex($@"^{LogLayout.Root}/[A-Za-z0-9_-]+/[0-9]+/([0-9]+\.(log|snapshot)|(?<state>{LogLayout.StateFileName}))\z")]
     private static partial Regex LogFile { get; }
@@ -86,7 +89,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
                 TakeLogFile(file, content, isState: false);
                 return ExtractAsync(file, content);
             },
-            ExtractPart,
+            WantsTableObjects ? ExtractTableFileAsync : null,
             stop
         );
         return contents with { Manifest = backup.WithoutObjects().ToBytes(), Damage = objects.Damage ?? _damage };
@@ -171,25 +174,31 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
         while (await ReadHeaderAsync(reader, stop) is { } entry)
         {
             Match log = LogFile.Match(entry.Name);
+            bool isTableFile =
+                entry.Name.StartsWith($"{BackupCopies.FilesRoot}/", StringComparison.Ordinal) && BackupCopies.IsPath(entry.Name);
             // The manifest proves that the archive is complete only if it is last.
             if (
                 contents is not null
                 || entry.EntryType != TarEntryType.RegularFile
-                || !(log.Success || entry.Name == BackupManifest.FileName)
+                || !(log.Success || isTableFile || entry.Name == BackupManifest.FileName)
             )
             {
                 throw new InvalidDataException($"It has the unexpected entry '{entry.Name}'.");
             }
-            if (log.Success && _wantsOnlyManifest)
+            if (entry.Name != BackupManifest.FileName && _wantsOnlyManifest)
             {
                 return null;
             }
-            ReadOnlyMemory<byte> content = await ReadContentAsync(entry, stop);
+            ReadOnlyMemory<byte> content = await ReadContentAsync(entry, log.Success ? FileBytesMax : OtherBytesMax, stop);
             _checksum = _checksum.Add(entry.Name, content.Span);
             if (log.Success)
             {
                 TakeLogFile(entry.Name, content, log.Groups["state"].Success);
                 await ExtractAsync(entry.Name, content);
+            }
+            else if (isTableFile)
+            {
+                await (ExtractTableFileAsync?.Invoke(entry.Name, content) ?? Task.CompletedTask);
             }
             else
             {
@@ -201,17 +210,14 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
     }
 
     // The buffer grows with the bytes that arrive, not with the size that the header declares.
-    private async Task<ReadOnlyMemory<byte>> ReadContentAsync(TarEntry entry, CancellationToken stop)
+    private async Task<ReadOnlyMemory<byte>> ReadContentAsync(TarEntry entry, int bytesMax, CancellationToken stop)
     {
         int filled = 0;
         while (filled < entry.Length)
         {
             if (filled == _buffer.Length)
             {
-                if (
-                    entry.Length > (entry.Name == BackupManifest.FileName ? ManifestBytesMax : FileBytesMax)
-                    && !(BatchHeader.TryRead(_buffer, out BatchHeader only) && only.SizeBytes == entry.Length)
-                )
+                if (entry.Length > bytesMax && !(BatchHeader.TryRead(_buffer, out BatchHeader only) && only.SizeBytes == entry.Length))
                 {
                     throw new InvalidDataException($"'{entry.Name}' declares {entry.Length} bytes, more than a backup's file has.");
                 }

@@ -30,7 +30,9 @@ internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool
             {
                 Progress = progress,
                 Extract = extract + tables.Take,
+                ExtractTableFileAsync = tables.TakeFileAsync,
                 WantsTopic = TopicName.IsInternal,
+                WantsTableObjects = false,
             }.ReadAsync(stop);
         }
         catch (InvalidDataException problem)
@@ -43,14 +45,32 @@ internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool
             return damage;
         }
         var backup = BackupManifest.Read(contents.Manifest.Span);
-        // A backup on request is complete without the tier, so its tables are checked only if that is given.
-        bool needsTier = contents.NeedsTier || StoredBackup.TryParse(name, 0) is not null;
+        if (await FindGapAsync(backup, contents.Incremental, tables, stop) is { } gap)
+        {
+            return gap;
+        }
+        // A backup on request has all records, so without the tier only the tables that have outlived theirs are checked.
+        bool hasTier = contents.NeedsTier || StoredBackup.TryParse(name, 0) is not null || !ReferenceEquals(tier, store);
         List<string> problems =
         [
             .. contents.NeedsTier ? await CheckRecordsAsync(name, backup, manifests, stop) : [],
-            .. needsTier || !ReferenceEquals(tier, store) ? await CheckTablesAsync(name, tables.Of(backup), stop) : [],
+            .. await CheckTablesAsync(name, [.. tables.InTier(backup).Where(table => hasTier || table.NeedsFiles)], stop),
         ];
         return problems is [var first, ..] ? $"It needs {problems.Count} object(s) that the tier cannot deliver. {first}" : null;
+    }
+
+    private async Task<string?> FindGapAsync(BackupManifest backup, BackupManifest? listed, ArchivedTables tables, CancellationToken stop)
+    {
+        if (listed is null)
+        {
+            return await tables.FindGapAsync(backup, files: null, stop);
+        }
+        using var objects = new ObjectReader(store, listed, _ => false, (_, _) => { });
+        Dictionary<string, long> sizes = listed.Objects!.Files.ToDictionary(
+            file => file.Key,
+            file => file.Value.Sum(part => (long)part.SizeBytes)
+        );
+        return await tables.FindGapAsync(backup, new ArchivedTableFiles(sizes, path => objects.ReadTableFileAsync(path, stop)), stop);
     }
 
     private async Task RequireFolderAsync(string name, string folder, CancellationToken stop)
@@ -68,11 +88,15 @@ internal sealed class BackupVerifier(IBackupStore store, IObjectStore tier, bool
         }
     }
 
-    private async Task<List<string>> CheckTablesAsync(string name, (string Topic, TableState State)[] tables, CancellationToken stop)
+    private async Task<List<string>> CheckTablesAsync(string name, ArchivedTable[] tables, CancellationToken stop)
     {
+        if (tables is not [] && TableLibraries.FindObstacle() is { } obstacle)
+        {
+            throw new IOException($"The backup's tables cannot be checked. {obstacle}");
+        }
         List<string> problems = [];
         using var threads = new TableThreads();
-        foreach ((string topic, TableState state) in tables)
+        foreach ((string topic, TableState state, _) in tables)
         {
             await RequireFolderAsync(name, state.Owner, stop);
             var verifier = new TableVerifier(TableStores.FolderIn(tier, state.Owner, state.Id), threads.RunAsync, stop)

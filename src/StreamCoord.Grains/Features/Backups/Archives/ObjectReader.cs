@@ -24,7 +24,7 @@ internal sealed class ObjectReader(IObjectStore store, BackupManifest backup, Fu
     /// <exception cref="IOException">The store failed.</exception>
     public async Task ReadAsync(
         Func<string, ArraySegment<byte>, Task> takeLogFile,
-        Action<string, ReadOnlyMemory<byte>>? takePart,
+        Func<string, ReadOnlyMemory<byte>, Task>? takeTableFile,
         CancellationToken stop
     )
     {
@@ -41,14 +41,25 @@ internal sealed class ObjectReader(IObjectStore store, BackupManifest backup, Fu
         ];
         _sizeBytes =
             wanted.Sum(each => _copies.Partitions.GetValueOrDefault(each.Name)?.Entries.Sum(entry => entry.SizeBytes) ?? 0)
-            + (takePart is null ? 0 : _copies.Files.Values.Sum(parts => parts.Sum(part => (long)part.SizeBytes)));
+            + (takeTableFile is null ? 0 : _copies.Files.Values.Sum(parts => parts.Sum(part => (long)part.SizeBytes)));
         using var segment = new MemoryStream();
         foreach ((PartitionCut cut, string name) in wanted)
         {
             var copy = new PartitionCopy(cut, new(backup.Zxid), segment, takeLogFile, _copies.Tiered.GetValueOrDefault(name));
             await copy.RunAsync(from => ReadAsync(cut, _copies.Partitions.GetValueOrDefault(name), from, stop));
         }
-        await (takePart is null ? Task.CompletedTask : ReadFilesAsync(takePart, stop));
+        await (takeTableFile is null ? Task.CompletedTask : ReadTableFilesAsync(takeTableFile, stop));
+    }
+
+    /// <exception cref="TierException">One of its parts is lost, or the store failed.</exception>
+    public async Task<byte[]> ReadTableFileAsync(string path, CancellationToken stop)
+    {
+        using var content = new MemoryStream();
+        foreach (StoredBytes part in _copies.Files[path])
+        {
+            await content.WriteAsync(await _objects.ReadAsync(part, stop), stop);
+        }
+        return content.ToArray();
     }
 
     private async IAsyncEnumerable<LogChunk> ReadAsync(
@@ -90,19 +101,15 @@ internal sealed class ObjectReader(IObjectStore store, BackupManifest backup, Fu
         }
     }
 
-    private async Task ReadFilesAsync(Action<string, ReadOnlyMemory<byte>> takePart, CancellationToken stop)
+    private async Task ReadTableFilesAsync(Func<string, ReadOnlyMemory<byte>, Task> take, CancellationToken stop)
     {
-        foreach ((string path, StoredBytes[] parts) in _copies.Files)
+        foreach (string path in _copies.Files.Keys)
         {
-            foreach (StoredBytes part in parts)
+            Task<byte[]> content = ReadTableFileAsync(path, stop);
+            if (await IsIntactAsync(content, $"The table file '{path}'"))
             {
-                Task<byte[]> content = _objects.ReadAsync(part, stop);
-                if (!await IsIntactAsync(content, $"The table file '{path}'"))
-                {
-                    break;
-                }
-                takePart($"{BackupCopies.FilesRoot}/{path}", await content);
-                progress(_readBytes += part.SizeBytes, _sizeBytes);
+                await take($"{BackupCopies.FilesRoot}/{path}", await content);
+                progress(_readBytes += (await content).Length, _sizeBytes);
             }
         }
     }

@@ -8,7 +8,10 @@ namespace StreamCoord.Grains.Backups;
 /// <summary>The schema registry of a backup, and the schemas that one topic's records name by number. Pure; not thread-safe.</summary>
 internal sealed class ArchivedSchemas(string topic)
 {
+    private const int UnknownMax = 100;
+
     private readonly RegistryState _state = new();
+    private readonly HashSet<(int Id, bool IsKey)> _unknown = [];
 
     // Has only ids of the registry, so other data that looks like an id cannot fill it.
     private readonly Dictionary<(int Id, bool IsKey), ArchivedSchema> _used = [];
@@ -22,6 +25,9 @@ internal sealed class ArchivedSchemas(string topic)
     /// <summary>The schemas of the records that were passed to <see cref="TakeRecords"/>.</summary>
     public IEnumerable<(ArchivedSchema Schema, bool IsKey)> Used =>
         _used.OrderBy(each => each.Key).Select(each => (each.Value, each.Key.IsKey));
+
+    /// <summary>The first ids in those records that the backup's registry lacks. Other data can look like an id.</summary>
+    public IEnumerable<(int Id, bool IsKey)> Unknown => _unknown.Order();
 
     /// <summary>Returns the subject in whose context a consumer looks up the ids of a topic's keys or values.</summary>
     public static string SubjectOf(string topic, bool isKey) => $"{topic}-{(isKey ? "key" : "value")}";
@@ -69,12 +75,19 @@ internal sealed class ArchivedSchemas(string topic)
         NullableBytes header = record.Headers.FindLast(SchemaId.HeaderOf(isKey));
         // A GUID is a hash of its schema, so it means the same everywhere.
         if (
-            SchemaId.Read(!header.IsNull ? header.Span : (isKey ? record.Key : record.Value).Span) is { Guid: null, Number: var id }
-            && !_used.ContainsKey((id, isKey))
-            && _state.FindById(id, SubjectOf(topic, isKey)) is { } version
+            SchemaId.Read(!header.IsNull ? header.Span : (isKey ? record.Key : record.Value).Span) is not { Guid: null, Number: var id }
+            || _used.ContainsKey((id, isKey))
         )
         {
+            return;
+        }
+        if (_state.FindById(id, SubjectOf(topic, isKey)) is { } version)
+        {
             _used[(id, isKey)] = Of(version);
+        }
+        else if (_unknown.Count < UnknownMax)
+        {
+            _unknown.Add((id, isKey));
         }
     }
 }

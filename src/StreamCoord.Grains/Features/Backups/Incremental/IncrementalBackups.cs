@@ -1,7 +1,4 @@
-using System.Data.Common;
 using Microsoft.Extensions.Logging;
-using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Tiering;
 
 namespace StreamCoord.Grains.Backups;
@@ -12,7 +9,6 @@ internal sealed partial class IncrementalBackups(
     TargetObjects target,
     LeaderUploads leaders,
     TableFileUpload tables,
-    IClusterStore cluster,
     TimeProvider time,
     ILogger<IncrementalBackups> logger
 )
@@ -51,19 +47,6 @@ internal sealed partial class IncrementalBackups(
             .ToHashSetAsync(null, stop);
         _listingDebt = keys.Count;
         return keys;
-    }
-
-    /// <summary>An outage of the cluster's store must not keep the records from being backed up, so it is returned as a gap.</summary>
-    public async Task<(IReadOnlyList<StoredGrain>? Subscriptions, string? Gap)> ReadSubscriptionsAsync()
-    {
-        try
-        {
-            return (await cluster.ListGrainsAsync(), null);
-        }
-        catch (DbException failure)
-        {
-            return (null, $"It has the stream subscriptions of the backup before it, because the {cluster.Name} failed: {failure.Message}");
-        }
     }
 
     public void ReportLost(string damage, bool isRepaired) =>

@@ -105,8 +105,8 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
         var upload = new InstantUpload(instant, _draft, _target!, shared.Leaders);
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
         Task<BackupCopies> records = upload.RunAsync(ended.Token);
-        Task<(IReadOnlyDictionary<string, StoredBytes[]> Files, bool HasMissed)> files = shared.Tables.RunAsync(_draft, keys, ended.Token);
-        Task<(IReadOnlyList<StoredGrain>?, string?)> subscriptions = shared.ReadSubscriptionsAsync();
+        Task<IReadOnlyDictionary<string, StoredBytes[]>> files = shared.Tables.RunAsync(_draft, keys, ended.Token);
+        Task<(IReadOnlyList<StoredGrain>?, string?)> subscriptions = instant.ReadSubscriptionsAsync();
         await (await Task.WhenAny(records, files) is { IsCompletedSuccessfully: false } ? ended.CancelAsync() : Task.CompletedTask);
         await Task.WhenAll(records, files, subscriptions);
 
@@ -116,9 +116,8 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
                 ? null
                 : throw new BackupFailedException($"Topics such as '{deleted.Partition.Topic}' were deleted during each of its tries.");
         }
-        string? lacked =
-            upload.Missed is { } missed ? $"The first records of {missed.Partition} were deleted before they could be uploaded."
-            : (await files).HasMissed ? "A table's file was deleted before it could be uploaded."
+        string? lacked = upload.Missed is { } missed
+            ? $"The first records of {missed.Partition} were deleted before they could be uploaded."
             : null;
         if (lacked is not null && ++_instants <= ExactInstantsMax)
         {
@@ -126,9 +125,9 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
         }
         instant.Pauses.FailIfLapsed(upload.Missed);
         await shared.Target.RequireKeyAsync(_target!.KeyId);
-        BackupCopies copies = await records with { Files = (await files).Files };
-        (IReadOnlyList<StoredGrain>? current, Gap) = await subscriptions;
-        Gap = lacked ?? Gap;
+        BackupCopies copies = await records with { Files = await files };
+        (IReadOnlyList<StoredGrain>? current, string? failure) = await subscriptions;
+        Gap = lacked ?? (failure is null ? null : $"It has the stream subscriptions of the backup before it, because {failure}");
         return instant.Manifest with
         {
             Version = BackupManifest.NewestVersion,

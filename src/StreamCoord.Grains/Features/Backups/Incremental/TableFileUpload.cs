@@ -6,19 +6,12 @@ namespace StreamCoord.Grains.Backups;
 /// <summary>Uploads the files of the tables in a standalone silo's data directory. They never change, so each is uploaded once.</summary>
 internal sealed class TableFileUpload(TargetObjects target, BackupSettings settings, LocalTables? local = null)
 {
-    /// <summary>Returns the parts of all files, and whether one was deleted before its upload. Call it right after the instant.</summary>
-    public async Task<(IReadOnlyDictionary<string, StoredBytes[]> Files, bool HasMissed)> RunAsync(
-        DraftCopies draft,
-        BackupKeys keys,
-        CancellationToken stop
-    )
+    /// <summary>Returns the parts of all files. Call it after the instant, whose backup holds them.</summary>
+    public async Task<IReadOnlyDictionary<string, StoredBytes[]>> RunAsync(DraftCopies draft, BackupKeys keys, CancellationToken stop)
     {
         Dictionary<string, StoredBytes[]> files = [];
-        bool hasMissed = false;
-        List<(string Key, long SizeBytes)> listed = local is { IsStandalone: true }
-            ? await local.Store.ListFolderAsync("", stop).ToListAsync(stop)
-            : [];
-        foreach ((string path, long sizeBytes) in listed.Where(file => IsWhole(file.Key) && BackupCopies.IsPath(file.Key)))
+        List<(string Path, long SizeBytes)> listed = local is null ? [] : await local.ListAsync(stop);
+        foreach ((string path, long sizeBytes) in listed.Where(file => BackupCopies.IsPath(file.Path)))
         {
             if (draft.Files.GetValueOrDefault(path) is { } known && known.Sum(part => (long)part.SizeBytes) == sizeBytes)
             {
@@ -29,15 +22,9 @@ internal sealed class TableFileUpload(TargetObjects target, BackupSettings setti
                 files[path] = draft.Files[path] = parts;
                 draft.NoteChange();
             }
-            else
-            {
-                hasMissed = true;
-            }
         }
-        return (BackupCopies.Sorted(files), hasMissed);
+        return BackupCopies.Sorted(files);
     }
-
-    private static bool IsWhole(string path) => !path.EndsWith(".partial", StringComparison.Ordinal);
 
     // Returns null if the file was deleted meanwhile.
     private async Task<StoredBytes[]?> TryUploadAsync(string path, long sizeBytes, BackupKeys keys, CancellationToken stop)
@@ -45,12 +32,8 @@ internal sealed class TableFileUpload(TargetObjects target, BackupSettings setti
         List<StoredBytes> parts = [];
         for (long position = 0; position < sizeBytes; position += parts[^1].SizeBytes)
         {
-            byte[] content = new byte[Math.Min(settings.ObjectOptions.ObjectBytes, sizeBytes - position)];
-            try
-            {
-                await local!.Store.GetAsync(path, position, content, stop);
-            }
-            catch (FileNotFoundException)
+            long partBytes = Math.Min(settings.ObjectOptions.ObjectBytes, sizeBytes - position);
+            if (await local!.TryReadAsync(path, position, partBytes, stop) is not { } content)
             {
                 return null;
             }
