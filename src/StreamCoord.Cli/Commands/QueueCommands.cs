@@ -146,14 +146,15 @@ internal static class QueueCommands
 
     private static async Task<int> ConfigureAsync(Invocation call)
     {
-        if (await IsMissingAsync(call))
+        bool isMissing = await IsMissingAsync(call);
+        if (isMissing)
         {
             call.Terminal.Note($"There is no share group '{call.Value(Group)}' yet. It will have this configuration.");
         }
         var changes = new QueueChanges(
             Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(pair => pair.Key, pair => pair.Value is "" ? null : pair.Value)
         );
-        if (changes.Configs!.Any(EndsProtection) && await TryDescribeAsync(call) is not { Figures.Depth: 0 })
+        if (!isMissing && changes.Configs!.Any(EndsProtection) && await TryDescribeAsync(call) is not { Figures.Depth: 0 })
         {
             await LossConfirmation.RequireAsync(call, "This lets retention delete the group's unfinished jobs.");
         }

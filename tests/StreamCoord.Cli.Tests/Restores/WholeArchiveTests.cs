@@ -1,6 +1,7 @@
 using System.Formats.Tar;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Storage;
+using StreamCoord.Backups;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Tables;
 using StreamCoord.TestSupport;
@@ -81,6 +82,29 @@ public sealed class WholeArchiveTests : IDisposable
         await cluster.StopAsync(1, 2, 3);
         (await ToolAsync($"backups restore {second} --data {Restored}")).Done();
         await AssertRestoredAsync(("Tier:Location", _files.Combine("tier")));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATableThatIsDeletedDuringABackup_KeepsItsFilesUntilThatEnds()
+    {
+        await using Site site = await TableSite.StartAsync(_files.Combine("data"), ("Tables:DeleteDelayMs", "100"));
+        await FillAsync(site);
+        string[] folders = Directory.GetDirectories(_files.Combine("data/tables"));
+
+        await using (IBackup backup = (await site.Server.Services.GetRequiredService<IBackups>().BeginAsync()).Backup!)
+        {
+            await site.RunAsync("tables delete orders --yes");
+            // A first commit takes longer than the delay of a deletion.
+            Assert.Equal("3:d", await site.QueryAsync("orders"));
+            await site.RunAsync("topics create other -c streamcoord.table=append");
+            await site.LoadAsync("other");
+            await using FileStream file = File.Create(Archive);
+            await backup.WriteAsync(file, Stop);
+        }
+
+        await Poll.UntilAsync(() => folders.Any(folder => !Directory.Exists(folder) || Directory.GetFiles(folder) is []));
+        (await ToolAsync($"backups restore {Archive} --data {Restored}")).Done();
+        await AssertRestoredAsync();
     }
 
     [Fact]

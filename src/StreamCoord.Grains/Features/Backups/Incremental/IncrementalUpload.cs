@@ -127,13 +127,15 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
         await shared.Target.RequireKeyAsync(_target!.KeyId);
         BackupCopies copies = await records with { Files = await files };
         (IReadOnlyList<StoredGrain>? current, string? failure) = await subscriptions;
-        Gap = lacked ?? (failure is null ? null : $"It has the stream subscriptions of the backup before it, because {failure}");
+        string? outdated = failure is null ? null : $"It has the stream subscriptions of the backup before it, because {failure}";
+        Gap = lacked ?? outdated;
         return instant.Manifest with
         {
             Version = BackupManifest.NewestVersion,
             Tier = copies.Tiered.Values.FirstOrDefault()?.Owner,
             Objects = copies,
             Subscriptions = current ?? _base?.Subscriptions,
+            Gap = outdated,
         };
     }
 

@@ -227,7 +227,7 @@ internal sealed class BackupRun(
             {
                 long expectedBytes = Math.Max(backup.ExpectedBytes, listed.FirstOrDefault()?.SizeBytes ?? 0);
                 await StoreAsync(taken.Name, (output, ended) => WriteAsync(backup, output, ended), expectedBytes, stop);
-                _gap = ((Backup)backup).Gap;
+                _gap = (backup as Backup)?.Gap;
             }
             else if (!await TryStoreManifestAsync(taken.Name, upload, (Backup)backup, stop))
             {
