@@ -38,4 +38,7 @@ public sealed record AclEntry([property: Id(0)] ZNodePermissions Permissions, [p
 
     /// <summary>Read access for all clients: ZooKeeper's READ_ACL_UNSAFE.</summary>
     public static IReadOnlyList<AclEntry> ReadOnly { get; } = [new(ZNodePermissions.Read, "world", "anyone")];
+
+    /// <summary>Add it to an ACL so that a top-level znode of a secured cluster gets no owner. It is not stored.</summary>
+    public static AclEntry NoOwner { get; } = new(ZNodePermissions.None, "sasl", "Owner:*");
 }

@@ -24,6 +24,9 @@ public interface ITreeInspector
     Task<IReadOnlyList<string>> ListOpenAsync(ZNodeCaller caller, int countMax, CancellationToken cancellationToken) =>
         Task.FromResult<IReadOnlyList<string>>([]);
 
+    /// <summary>Returns a znode of an application of which the log has a version that the caller may not read, or null.</summary>
+    Task<string?> FindPrivateAsync(ZNodeCaller caller, CancellationToken cancellationToken) => throw new NotSupportedException();
+
     /// <summary>Lists the sessions of the cluster, regardless of ACLs.</summary>
     Task<IReadOnlyList<LiveSession>> ListSessionsAsync();
 

@@ -12,7 +12,10 @@ internal static class AclCommands
 {
     private const string ClusterName = "kafka-cluster";
 
-    private static readonly Option<string?> Principal = new("--principal") { Description = "A user name, * for all users, or Role:NAME." };
+    private static readonly Option<string?> Principal = new("--principal")
+    {
+        Description = "A user name, * for all users, Role:NAME, or Topic:NAME for a change topic.",
+    };
     private static readonly Option<string[]> Operations = new("--operation")
     {
         Description =
@@ -27,6 +30,10 @@ internal static class AclCommands
     {
         Description = "A schema subject; * for all, __GLOBAL for the registry's settings.",
     };
+    private static readonly Option<string?> Subtree = new("--subtree")
+    {
+        Description = "A top-level znode, such as /shop, whose subtree belongs to another user; * for all.",
+    };
     private static readonly Option<string?> TokensOf = new("--tokens-of")
     {
         Description = "A user whose delegation tokens the principal may create or describe; * for all.",
@@ -40,7 +47,7 @@ internal static class AclCommands
     public static CommandGroup All() =>
         new(
             "acls",
-            "Access control lists of topics, groups, transactional ids, subjects, tokens and the cluster.",
+            "Access control lists of topics, groups, transactional ids, subjects, subtrees, tokens and the cluster.",
             [
                 (
                     new Command("list", "List ACLs, optionally filtered.")
@@ -50,6 +57,7 @@ internal static class AclCommands
                         Group,
                         TransactionalId,
                         Subject,
+                        Subtree,
                         TokensOf,
                         Token,
                         Cluster,
@@ -65,6 +73,7 @@ internal static class AclCommands
                         Group,
                         TransactionalId,
                         Subject,
+                        Subtree,
                         TokensOf,
                         Token,
                         Cluster,
@@ -83,6 +92,7 @@ internal static class AclCommands
                         Group,
                         TransactionalId,
                         Subject,
+                        Subtree,
                         TokensOf,
                         Token,
                         Cluster,
@@ -134,7 +144,7 @@ internal static class AclCommands
         )
         {
             throw CliException.Usage(
-                "Specify --principal, --operation, and one of --topic, --group, --transactional-id, --subject, --tokens-of, "
+                "Specify --principal, --operation, and one of --topic, --group, --transactional-id, --subject, --subtree, --tokens-of, "
                     + "--delegation-token and --cluster."
             );
         }
@@ -164,6 +174,7 @@ internal static class AclCommands
                     ("GROUP", call.Value(Group)),
                     ("TRANSACTIONAL_ID", call.Value(TransactionalId)),
                     ("SUBJECT", call.Value(Subject)),
+                    ("SUBTREE", call.Value(Subtree)),
                     ("USER", call.Value(TokensOf) is { } owner and not "*" ? NameOf(owner) : call.Value(TokensOf)),
                     ("DELEGATION_TOKEN", call.Value(Token)),
                     ("CLUSTER", call.Value(Cluster) ? ClusterName : null),
@@ -178,7 +189,7 @@ internal static class AclCommands
         return resources;
     }
 
-    private static string NameOf(string user) => user.Split(':', 2) is ["User" or "Role", _] ? user : $"User:{user}";
+    private static string NameOf(string user) => user.Split(':', 2) is ["User" or "Role" or "Topic", _] ? user : $"User:{user}";
 
     private static void Print(Invocation call, IReadOnlyList<KafkaAcl> rules)
     {

@@ -13,7 +13,7 @@ internal static class ExplainCommands
     private static readonly Argument<string> Operation = new("operation") { Description = "Such as read, write or alter_configs." };
     private static readonly Argument<string> Type = new("type")
     {
-        Description = "topic, group, transactional_id, subject, user, delegation_token or cluster.",
+        Description = "topic, group, transactional_id, subject, subtree, user, delegation_token or cluster.",
     };
     private static readonly Argument<string?> Resource = new("resource")
     {

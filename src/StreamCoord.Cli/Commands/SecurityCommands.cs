@@ -24,7 +24,7 @@ internal static class SecurityCommands
                 (
                     new Command(
                         "check",
-                        "List ports, open znodes, and what authorization would deny. Exits with 1 if a port or option is open."
+                        "List ports, open znodes, and what authorization would deny. Exits with 1 if a port, subtree or option is open."
                     ),
                     CheckAsync
                 ),
@@ -88,9 +88,11 @@ internal static class SecurityCommands
             ),
             .. Section("To allow them:", check.WouldDeny.Select(each => each.Command).OfType<string>()),
             .. Section(
-                "Every user can change these znodes. To close a subtree, replace <user> with the user of its app:",
+                "Every user can change these znodes. To give a subtree an owner, replace <user> with the user of its app:",
                 // A shell refuses this placeholder. With a valid name, a pasted line would lock the app out.
-                (check.OpenSubtrees ?? []).Select(path => $"streamcoord znodes setAcl -R {ProblemKind.Escape(path)} sasl:User:<user>:cdrwa")
+                (check.OpenSubtrees ?? []).Select(path =>
+                    $"streamcoord znodes setAcl -R {ProblemKind.Escape(path)} sasl:Owner:<user>:cdrwa"
+                )
             ),
         ];
 

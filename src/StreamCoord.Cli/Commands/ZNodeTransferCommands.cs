@@ -1,9 +1,11 @@
 using System.CommandLine;
+using System.Text;
 using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Cli.ZNodes;
+using StreamCoord.Silo.Backups;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -16,7 +18,7 @@ internal static class ZNodeTransferCommands
     private static readonly Argument<string> Path = new("path") { Description = "The root of the subtree." };
     private static readonly Argument<FileInfo?> File = new("file")
     {
-        Description = "The output file. Default: standard output.",
+        Description = "The output file, which must not exist. Default: standard output.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -48,7 +50,9 @@ internal static class ZNodeTransferCommands
         );
         if (call.Arguments.GetValue(File) is { } file)
         {
-            await System.IO.File.WriteAllTextAsync(file.FullName, text + "\n", call.Stop);
+            await using FileStream target = PrivateFile.Create(file.FullName);
+            await target.WriteAsync(Encoding.UTF8.GetBytes(text + "\n"), call.Stop);
+            PrivateFile.Flush(target);
         }
         else
         {

@@ -14,7 +14,8 @@ internal sealed record SourceZNode(
     int? ChildrenCreated
 )
 {
-    private const string OpenAcl = "world:anyone:cdrwa";
+    /// <summary>The entry that grants all permissions to everyone.</summary>
+    public const string OpenAcl = "world:anyone:cdrwa";
 
     /// <summary>Whether the ACL grants all permissions to everyone.</summary>
     public bool IsOpen => Acl is [] or [OpenAcl];

@@ -2,6 +2,8 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Cli.Commands;
 using StreamCoord.Cli.Output;
+using StreamCoord.Coordination.Acls;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Cli.ZNodes;
 
@@ -17,6 +19,9 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
 {
     private const string AuthenticatedAcl = "auth::cdrwa";
 
+    // A secured cluster would give a new top-level znode to the importer, which would lock its apps out.
+    private static readonly string NoOwner = $"{AclEntry.NoOwner.Scheme}:{AclEntry.NoOwner.Id}:";
+
     private readonly HashSet<string> _created = [];
     private readonly ZNodeBatch _batch = new(call);
 
@@ -25,6 +30,7 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
     /// <param name="sequences">The minimum sequence counters, by path.</param>
     public async Task RunAsync(IReadOnlyList<SourceZNode> znodes, IReadOnlyDictionary<string, int> sequences)
     {
+        await CreateTopAsync();
         await ZNodeCommands.CreateParentsAsync(call, target);
         for (int i = 0; i < znodes.Count; i++)
         {
@@ -40,6 +46,24 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
                 await new SequenceRaise(call, PathOf(znode)).RunAsync(next);
             }
             await CloseAsync(znode);
+        }
+    }
+
+    private async Task CreateTopAsync()
+    {
+        string top = SubtreeOwners.TopOf(ZNodeCommands.RequireAbsolute(target)).ToString();
+        if (top != target && await call.FindAsync(ZNodeApi.Stat(top)) is null)
+        {
+            await _batch.AddAsync(
+                new()
+                {
+                    ["op"] = "create",
+                    ["path"] = top,
+                    ["acl"] = new JsonArray(SourceZNode.OpenAcl, NoOwner),
+                },
+                top.Length
+            );
+            await _batch.FlushAsync();
         }
     }
 
@@ -59,7 +83,9 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
         {
             _created.Add(path);
             operation["op"] = "create";
-            if (FirstAclOf(znode) is { Count: > 0 } acl)
+            IReadOnlyList<string> acl = FirstAclOf(znode);
+            acl = ParentOf(path) == "/" ? [.. acl.DefaultIfEmpty(SourceZNode.OpenAcl), NoOwner] : acl;
+            if (acl.Count > 0)
             {
                 operation["acl"] = new JsonArray([.. acl.Select(entry => JsonValue.Create(entry))]);
             }

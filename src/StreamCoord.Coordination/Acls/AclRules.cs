@@ -64,6 +64,19 @@ public static class AclRules
         return IsSuper(identities);
     }
 
+    /// <summary>Like <see cref="Allows"/>, but the entries for the world do not count.</summary>
+    internal static bool Names(IReadOnlyList<AclEntry> acl, ZNodePermissions wanted, IReadOnlyList<AuthIdentity> identities)
+    {
+        for (int i = 0; i < acl.Count; i++)
+        {
+            if ((acl[i].Permissions & wanted) != 0 && MatchesAny(acl[i], identities))
+            {
+                return true;
+            }
+        }
+        return IsSuper(identities);
+    }
+
     /// <summary>Hides password digests, for callers with READ but not ADMIN permission.</summary>
     public static IReadOnlyList<AclEntry> Mask(IReadOnlyList<AclEntry> acl)
     {
@@ -126,7 +139,7 @@ public static class AclRules
             _ => stored.ToArray(),
         };
 
-    private static bool IsWorld(AclEntry entry) => entry is { Scheme: AuthSchemes.World, Id: "anyone" };
+    internal static bool IsWorld(AclEntry entry) => entry is { Scheme: AuthSchemes.World, Id: "anyone" };
 
     private static bool IsSuper(IReadOnlyList<AuthIdentity> identities)
     {
@@ -155,8 +168,8 @@ public static class AclRules
     // The entry has an existing scheme, so that older silos and ZooKeeper can store it.
     private static bool NamesUser(AclEntry entry, AuthIdentity identity) =>
         (entry.Scheme, identity.Scheme) is (AuthSchemes.Sasl, AuthSchemes.User)
-        && entry.Id.StartsWith(UserPrefix, StringComparison.Ordinal)
-        && entry.Id.AsSpan(UserPrefix.Length).SequenceEqual(identity.Id);
+        && entry.Id.EndsWith(identity.Id, StringComparison.Ordinal)
+        && entry.Id.AsSpan(..^identity.Id.Length) is UserPrefix or SubtreeOwners.Prefix;
 
     private static bool Matches(AclEntry entry, string id) =>
         entry.Scheme switch

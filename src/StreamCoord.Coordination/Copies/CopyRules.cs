@@ -57,9 +57,9 @@ public static class CopyRules
     }
 
     /// <summary>Checks that a caller may add a subtree to the committed tree. Needs the tree's lock.</summary>
-    public static void CheckRoot(ZNodeTree tree, HoldSubtree hold) => CheckRoot(new PendingTree(tree), tree.Holds, hold);
+    public static void CheckRoot(ZNodeTree tree, HoldSubtree hold) => CheckRoot(new PendingTree(tree), tree.Holds, hold, tree.Subtrees);
 
-    internal static void CheckRoot(PendingTree tree, HoldTable holds, HoldSubtree hold)
+    internal static void CheckRoot(PendingTree tree, HoldTable holds, HoldSubtree hold, ISubtreeGuard? subtrees)
     {
         (string root, ZNodeCaller caller) = hold;
         string parentPath = ZNodePath.ParentOf(root).ToString();
@@ -71,12 +71,10 @@ public static class CopyRules
         {
             throw NoParent(root);
         }
-        if (!AclRules.Allows(parent.Image.Acl, ZNodePermissions.Create, caller.Identities))
+        if (!subtrees.Allows(parent.Image.Acl, ZNodePermissions.Create, caller.Identities, parentPath))
         {
-            throw new CopyRefusedException(
-                ZNodeError.NoAuth,
-                $"The access control list of {parentPath} does not give the caller the permission Create."
-            );
+            (ZNodeError error, string message) = subtrees.Explain(parent.Image.Acl, ZNodePermissions.Create, caller.Identities, parentPath);
+            throw new CopyRefusedException(error, message);
         }
         if (!hold.Replaces && tree.Find(root) is not null)
         {

@@ -52,7 +52,7 @@ internal sealed class CopySequencer(ZNodeTree tree, PendingTree pending, Transac
             case (HoldSubtree again, { } own) when own.Roots.Contains(again.Root):
                 break;
             case (HoldSubtree hold, not null):
-                CopyRules.CheckRoot(pending, Holds, hold);
+                CopyRules.CheckRoot(pending, Holds, hold, tree.Subtrees);
                 Create(writer, CopyPaths.MarkerOf(copy, hold.Root));
                 break;
             case (WriteCopies write, { } held) when isImport:

@@ -71,7 +71,7 @@ public sealed class SubtreeReplay(DeletionRun run, long bytesMax)
 
     /// <summary>Returns the znodes as they were last, parents first, without the ephemeral ones.</summary>
     /// <exception cref="CopyRefusedException">The caller could not read one of them, or the deletion is compacted.</exception>
-    public IReadOnlyList<WholeZNode> Finish(ZNodeCaller caller)
+    public IReadOnlyList<WholeZNode> Finish(ZNodeCaller caller, ISubtreeGuard? subtrees)
     {
         if (_reachedMs < SinceMs)
         {
@@ -82,10 +82,14 @@ public sealed class SubtreeReplay(DeletionRun run, long bytesMax)
         }
         WholeZNode[] znodes = [.. Returning];
         return !run.IsPartial && !_deleted.ContainsKey(run.Root) ? throw Compacted()
-            : znodes.All(znode => AclRules.Allows(znode.Acl, ZNodePermissions.Read, caller.Identities)) ? znodes
+            : Array.Find(znodes, znode => !subtrees.Allows(znode.Acl, ZNodePermissions.Read, caller.Identities, znode.Path))
+                is not { } closed
+                ? znodes
             : throw new CopyRefusedException(
                 ZNodeError.NoAuth,
-                $"An ACL in the deleted subtree {run.Root} does not give the caller the permission Read."
+                subtrees is not null && SubtreeOwners.NameIn(closed.Acl) is not null
+                    ? subtrees.Explain(closed.Acl, ZNodePermissions.Read, caller.Identities, run.Root).Message
+                    : $"An ACL in the deleted subtree {run.Root} does not give the caller the permission Read."
             );
     }
 

@@ -1,3 +1,4 @@
+using StreamCoord.Coordination.Acls;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Tree;
@@ -8,6 +9,9 @@ namespace StreamCoord.Coordination.Tree;
 /// </summary>
 public interface IChangeGuard
 {
+    /// <summary>Null unless subtrees belong to their creators.</summary>
+    ISubtreeGuard? Subtrees => null;
+
     /// <summary>Returns null if the change is allowed, otherwise the error.</summary>
     /// <param name="caller">The caller.</param>
     /// <param name="change">The ZooKeeper permission for the change: Create, Write, Delete or Admin.</param>

@@ -40,5 +40,9 @@ public sealed class OpenSubtreeSearch(ZNodeTree tree, ZNodeCaller caller, Func<s
         return _slot < tree.Slots.End && _found.Count < countMax;
     }
 
-    private bool IsOpen(ZNode node) => node.Parent is not null && AclRules.Allows(node.Acl, Changes, []) && !isOfService(node.Path);
+    private bool IsOpen(ZNode node) =>
+        node.Parent is not null
+        && AclRules.Allows(node.Acl, Changes, [])
+        && (tree.Subtrees is null || SubtreeOwners.NameIn(node.Acl) is null)
+        && !isOfService(node.Path);
 }

@@ -30,7 +30,7 @@ public sealed class PathSearch(ZNodeTree tree, ZNodeCaller caller, string below,
             ancestor = tree.Find(path);
         }
 
-        while (ancestor is not null && AclRules.Allows(ancestor.Acl, ZNodePermissions.Read, caller.Identities))
+        while (ancestor is not null && tree.Subtrees.Allows(ancestor.Acl, ZNodePermissions.Read, caller.Identities, path))
         {
             ancestor = ancestor.Parent;
         }

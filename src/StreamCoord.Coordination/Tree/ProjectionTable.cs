@@ -1,3 +1,4 @@
+using StreamCoord.Coordination.Acls;
 using StreamCoord.Coordination.Watches;
 using StreamCoord.ZNodes;
 
@@ -22,6 +23,13 @@ internal sealed class ProjectionTable : IWatcherSets
     {
         _projectionsBySpan = _projections.GetAlternateLookup<ReadOnlySpan<char>>();
         _watches = new WatchRules(this);
+    }
+
+    /// <inheritdoc cref="IChangeGuard.Subtrees"/>
+    public ISubtreeGuard? Subtrees
+    {
+        get => _watches.Subtrees;
+        set => _watches.Subtrees = value;
     }
 
     /// <inheritdoc cref="ZNodeTree.WatchesRemoved"/>

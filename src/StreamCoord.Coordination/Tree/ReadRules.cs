@@ -52,7 +52,7 @@ public static class ReadRules
         {
             nearest = ZNodePath.ParentOf(nearest);
         }
-        return tree.Guard?.Hides(caller, path) != true && AclRules.Allows(node.Acl, ZNodePermissions.Read, caller.Identities);
+        return tree.Guard?.Hides(caller, path) != true && tree.Subtrees.Allows(node.Acl, ZNodePermissions.Read, caller.Identities, path);
     }
 
     internal static string ExplainHidden(string path) => $"Reading the service znode {path} needs Describe on the cluster.";
@@ -162,7 +162,7 @@ public static class ReadRules
         {
             return refusal!;
         }
-        bool isAdmin = AclRules.Allows(node.Acl, ZNodePermissions.Admin, caller.Identities);
+        bool isAdmin = tree.Subtrees.Allows(node.Acl, ZNodePermissions.Admin, caller.Identities, path);
         return new ZNodeReply
         {
             Zxid = tree.Applied,
@@ -219,15 +219,16 @@ public static class ReadRules
             return null;
         }
         ZNode? node = path is ['/', ..] && (path.Length == 1 || path[^1] != '/') ? tree.FindVisible(path) : null;
-        refusal =
-            node is null ? ZNodeReply.Refused(ZNodeError.NoNode, $"{path} does not exist.", tree.Applied)
-            : AclRules.Allows(node.Acl, needed, caller.Identities) ? null
-            : ZNodeReply.Refused(
-                ZNodeError.NoAuth,
-                $"The access control list of {path} does not give the caller the permission {needed}.",
-                tree.Applied
-            );
-        return refusal is null ? node : null;
+        if (node is not null && tree.Subtrees.Allows(node.Acl, needed, caller.Identities, path))
+        {
+            refusal = null;
+            return node;
+        }
+        (ZNodeError error, string message) = node is null
+            ? (ZNodeError.NoNode, $"{path} does not exist.")
+            : tree.Subtrees.Explain(node.Acl, needed, caller.Identities, path);
+        refusal = ZNodeReply.Refused(error, message, tree.Applied);
+        return null;
     }
 
     // The data of a quota's stats znode is computed, not stored.

@@ -7,7 +7,7 @@ namespace StreamCoord.Coordination.Tree;
 /// Turns the records of one path, newest first, into the revisions that a caller may read. That takes both the ACL of the time and the
 /// znode's last ACL, so restricting a znode also protects its past. Not thread-safe.
 /// </summary>
-public sealed class RevisionWalk(ZNodeCaller caller)
+public sealed class RevisionWalk(ZNodeCaller caller, string path, ISubtreeGuard? subtrees)
 {
     // Deletions and ACL changes, which take their version from the next older record with data.
     private readonly List<ZNodeRevision> _waiting = [];
@@ -85,5 +85,5 @@ public sealed class RevisionWalk(ZNodeCaller caller)
         return readable;
     }
 
-    private bool MayRead(IReadOnlyList<AclEntry>? acl) => AclRules.Allows(acl, ZNodePermissions.Read, caller.Identities);
+    private bool MayRead(IReadOnlyList<AclEntry>? acl) => subtrees.Allows(acl, ZNodePermissions.Read, caller.Identities, path);
 }

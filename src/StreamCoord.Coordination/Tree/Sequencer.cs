@@ -82,6 +82,8 @@ public sealed class Sequencer
     /// </summary>
     private bool IsSuperseded => _tree.Applied > LastZxid;
 
+    private ISubtreeGuard? Subtrees => Guard?.Subtrees;
+
     /// <summary>Writes the record that starts the epoch. The cluster's first epoch also stores the session password secret.</summary>
     public void WriteEpochRecord(long nowMs, byte[] secretIfNone) => WriteEpochRecord(nowMs, secretIfNone, null);
 
@@ -301,9 +303,9 @@ public sealed class Sequencer
         {
             return forbidden;
         }
-        if (!AclRules.Allows(parent.Image.Acl, ZNodePermissions.Create, caller.Identities))
+        if (Deny(caller, ZNodePermissions.Create, parentPath, parent) is { } denied)
         {
-            return NoAuth(ZNodePermissions.Create, parentPath);
+            return denied;
         }
         if (ZNodePath.Check(path) is { } problem)
         {
@@ -326,7 +328,7 @@ public sealed class Sequencer
         NodeOwner owner = OwnerOf(caller, create);
         PendingNode node = _pending.Touch(path, null, zxid);
         (node.Exists, node.ChildCount) = (true, 0);
-        node.Image = NodeImage.Created(zxid, nowMs, owner, acl, dataLength);
+        node.Image = NodeImage.Created(zxid, nowMs, owner, AssignOwner(acl, path, parent, creator: caller), dataLength);
         node.Counters = new ChildCounters(0, zxid);
         parent = _pending.Touch(parentPath, parent, zxid);
         parent.ChildCount++;
@@ -385,9 +387,9 @@ public sealed class Sequencer
         {
             return forbidden;
         }
-        if (!AclRules.Allows(parent.Image.Acl, ZNodePermissions.Delete, caller.Identities))
+        if (DenyDeletion(caller, delete.Path, parentPath, parent) is { } denied)
         {
-            return NoAuth(ZNodePermissions.Delete, parentPath);
+            return denied;
         }
         if (_pending.Find(delete.Path) is not { } node)
         {
@@ -424,9 +426,9 @@ public sealed class Sequencer
         {
             return forbidden;
         }
-        if (!AclRules.Allows(parent.Image.Acl, ZNodePermissions.Delete, caller.Identities))
+        if (DenyDeletion(caller, delete.Path, parentPath, parent) is { } denied)
         {
-            return NoAuth(ZNodePermissions.Delete, parentPath);
+            return denied;
         }
         if (_pending.Find(delete.Path) is null)
         {
@@ -437,15 +439,12 @@ public sealed class Sequencer
         {
             return Refuse(ZNodeError.NotEmpty, $"The subtree at {delete.Path} has more than {nodesMax} znodes.");
         }
-        if (
-            paths.Find(path =>
-                _pending.Find(path) is { ChildCount: > 0 } node
-                && !AclRules.Allows(node.Image.Acl, ZNodePermissions.Delete, caller.Identities)
-            ) is
-            { } closed
-        )
+        foreach (string path in paths)
         {
-            return NoAuth(ZNodePermissions.Delete, closed);
+            if (_pending.Find(path) is { ChildCount: > 0 } node && Deny(caller, ZNodePermissions.Delete, path, node) is { } closed)
+            {
+                return closed;
+            }
         }
         if (paths.Select(path => Forbid(caller, ZNodePermissions.Delete, path)).FirstOrDefault(refused => refused is not null) is { } below)
         {
@@ -488,9 +487,9 @@ public sealed class Sequencer
         {
             return forbidden;
         }
-        if (!AclRules.Allows(node.Image.Acl, ZNodePermissions.Write, caller.Identities))
+        if (Deny(caller, ZNodePermissions.Write, set.Path, node) is { } denied)
         {
-            return NoAuth(ZNodePermissions.Write, set.Path);
+            return denied;
         }
         int dataLength = set.Data?.Length ?? -1;
         int growth = Math.Max(dataLength, 0) - Math.Max(node.Image.DataLength, 0);
@@ -534,14 +533,15 @@ public sealed class Sequencer
         {
             return forbidden;
         }
-        if (!AclRules.Allows(node.Image.Acl, ZNodePermissions.Admin, caller.Identities))
+        if (Deny(caller, ZNodePermissions.Admin, set.Path, node) is { } denied)
         {
-            return NoAuth(ZNodePermissions.Admin, set.Path);
+            return denied;
         }
         if (!Fits(set.ExpectedVersion, node.Image.Aversion))
         {
             return BadVersion(set.Path, set.ExpectedVersion, node.Image.Aversion);
         }
+        acl = AssignOwner(acl, set.Path, node, creator: null);
         node = _pending.Touch(set.Path, node, zxid);
         node.Image = node.Image with { Acl = acl, Aversion = unchecked(node.Image.Aversion + 1) };
         _emit.Acl(set.Path, zxid, acl, node.Image.Aversion);
@@ -558,9 +558,9 @@ public sealed class Sequencer
         {
             return NoNode(check.Path);
         }
-        if (!AclRules.Allows(node.Image.Acl, ZNodePermissions.Read, caller.Identities))
+        if (Deny(caller, ZNodePermissions.Read, check.Path, node) is { } denied)
         {
-            return NoAuth(ZNodePermissions.Read, check.Path);
+            return denied;
         }
         return Fits(check.ExpectedVersion, node.Image.Version)
             ? new ZNodeReply { Zxid = zxid }
@@ -574,9 +574,9 @@ public sealed class Sequencer
             return refusal;
         }
         string parentPath = ParentOf(check.Path);
-        if (_pending.Find(parentPath) is { } parent && !AclRules.Allows(parent.Image.Acl, ZNodePermissions.Read, caller.Identities))
+        if (_pending.Find(parentPath) is { } parent && Deny(caller, ZNodePermissions.Read, parentPath, parent) is { } denied)
         {
-            return NoAuth(ZNodePermissions.Read, parentPath);
+            return denied;
         }
         return FindVisible(check.Path) is { } node && Fits(check.RefusedVersion, node.Image.Version)
             ? Refuse(ZNodeError.NodeExists, $"{check.Path} exists.")
@@ -697,6 +697,21 @@ public sealed class Sequencer
         return (error, normalised is null ? null : _tree.Acls.Intern(normalised));
     }
 
+    // The nearest znode is the parent of a new znode, or the znode whose ACL changes.
+    private IReadOnlyList<AclEntry> AssignOwner(IReadOnlyList<AclEntry> acl, string path, PendingNode nearest, ZNodeCaller? creator)
+    {
+        ReadOnlySpan<char> top = SubtreeOwners.TopOf(path);
+        bool isTop = top.Length == path.Length;
+        string? owner =
+            Subtrees is not { } subtrees ? null
+            : isTop && creator is not null ? subtrees.FindCreator(creator, path)
+            : SubtreeOwners.NameIn(nearest.Image.Acl) is { } inherited ? inherited
+            // An open subtree that was imported below an owned znode stays open.
+            : AclRules.Allows(nearest.Image.Acl, ZNodePermissions.All, []) ? null
+            : SubtreeOwners.NameIn(_pending.Find(top.ToString())?.Image.Acl);
+        return _tree.Acls.Intern(SubtreeOwners.Assign(acl, owner, isTop));
+    }
+
     private ZNodeReply? CheckPath(string path) => ZNodePath.Check(path) is { } problem ? Refuse(ZNodeError.BadArguments, problem) : null;
 
     private ZNodeReply? CheckData(ReadOnlyMemory<byte>? data) =>
@@ -735,11 +750,25 @@ public sealed class Sequencer
 
     private ZNodeReply NoNode(string path) => Refuse(ZNodeError.NoNode, $"{path} does not exist.");
 
-    private ZNodeReply NoAuth(ZNodePermissions needed, string path) =>
-        Refuse(ZNodeError.NoAuth, $"The access control list of {path} does not give the caller the permission {needed}.");
+    private ZNodeReply? Deny(ZNodeCaller caller, ZNodePermissions needed, string path, PendingNode node) =>
+        Subtrees.Allows(node.Image.Acl, needed, caller.Identities, path)
+            ? null
+            : Refuse(Subtrees.Explain(node.Image.Acl, needed, caller.Identities, path));
+
+    private ZNodeReply? DenyDeletion(ZNodeCaller caller, string path, string parentPath, PendingNode parent) =>
+        Deny(caller, ZNodePermissions.Delete, parentPath, parent)
+        ?? (
+            parentPath == ZNodePath.Root
+            && _pending.Find(path) is { } top
+            && Subtrees.RefuseRemoval(top.Image.Acl, caller.Identities, path) is { } refusal
+                ? Refuse(refusal)
+                : null
+        );
 
     private ZNodeReply BadVersion(string path, int expected, int version) =>
         Refuse(ZNodeError.BadVersion, $"{path} has version {version}, not {expected}.");
+
+    private ZNodeReply Refuse((ZNodeError Error, string Message) refusal) => Refuse(refusal.Error, refusal.Message);
 
     private ZNodeReply Refuse(ZNodeError error, string message) => ZNodeReply.Refused(error, message, LastZxid);
 }

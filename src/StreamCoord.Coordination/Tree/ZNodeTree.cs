@@ -1,6 +1,7 @@
 using System.Collections.Concurrent;
 using System.Text;
 using StreamCoord.Clocks;
+using StreamCoord.Coordination.Acls;
 using StreamCoord.Coordination.Copies;
 using StreamCoord.Coordination.Quotas;
 using StreamCoord.Coordination.Watches;
@@ -78,7 +79,14 @@ public sealed class ZNodeTree : IWatcherSets
     public int NodeCount => Slots.Count;
 
     /// <summary>Hides paths from readers. Set it before the tree is read.</summary>
-    public IChangeGuard? Guard { get; set; }
+    public IChangeGuard? Guard
+    {
+        get;
+        set => (field, _projections.Subtrees) = (value, value?.Subtrees);
+    }
+
+    /// <inheritdoc cref="IChangeGuard.Subtrees"/>
+    public ISubtreeGuard? Subtrees => _projections.Subtrees;
 
     /// <summary>Characters of all paths and bytes of all data, as ZooKeeper counts them (<c>zk_approximate_data_size</c>).</summary>
     public long DataBytes => _dataBytes;

@@ -19,6 +19,9 @@ public sealed class WatchRules(IWatcherSets sets)
 
     private readonly List<WatcherSet> _above = [];
 
+    /// <summary>Null unless subtrees belong to their creators.</summary>
+    public ISubtreeGuard? Subtrees { get; set; }
+
     /// <summary>Triggers the watches for a created znode. Returns the number of one-time watches consumed.</summary>
     /// <param name="path">Its path.</param>
     /// <param name="zxid">The transaction.</param>
@@ -53,7 +56,7 @@ public sealed class WatchRules(IWatcherSets sets)
         {
             return 0;
         }
-        var audience = new Readers(watchEvent, acl);
+        var audience = new Readers(watchEvent, acl, Subtrees);
         return own.Fire(kinds, ref audience);
     }
 
@@ -64,7 +67,7 @@ public sealed class WatchRules(IWatcherSets sets)
         {
             if (sets.MayHaveRecursive(path.Length) && sets.Find(path) is { RecursiveCount: > 0 } set)
             {
-                var audience = new ReadersNotBelow(watchEvent, acl, own, kinds, _above);
+                var audience = new ReadersNotBelow(new Readers(watchEvent, acl, Subtrees), own, kinds, _above);
                 set.Fire(WatchKinds.PersistentRecursive, ref audience);
                 _above.Add(set);
             }
@@ -79,31 +82,23 @@ public sealed class WatchRules(IWatcherSets sets)
         {
             return 0;
         }
-        var audience = new Readers(new WatchEvent(WatchEventType.ChildrenChanged, path.ToString(), zxid), acl);
+        var audience = new Readers(new WatchEvent(WatchEventType.ChildrenChanged, path.ToString(), zxid), acl, Subtrees);
         return set.Fire(OfChildren, ref audience);
     }
 
-    private readonly struct Readers(WatchEvent watchEvent, IReadOnlyList<AclEntry> acl) : IAudience
+    private readonly struct Readers(WatchEvent watchEvent, IReadOnlyList<AclEntry> acl, ISubtreeGuard? subtrees) : IAudience
     {
         public void Offer(IWatcher watcher)
         {
-            if (AclRules.Allows(acl, ZNodePermissions.Read, watcher.Identities))
+            if (subtrees.Allows(acl, ZNodePermissions.Read, watcher.Identities, watchEvent.Path))
             {
                 watcher.Notify(watchEvent);
             }
         }
     }
 
-    private readonly struct ReadersNotBelow(
-        WatchEvent watchEvent,
-        IReadOnlyList<AclEntry> acl,
-        WatcherSet? own,
-        WatchKinds ownKinds,
-        List<WatcherSet> nearer
-    ) : IAudience
+    private readonly struct ReadersNotBelow(Readers readers, WatcherSet? own, WatchKinds ownKinds, List<WatcherSet> nearer) : IAudience
     {
-        private readonly Readers _readers = new(watchEvent, acl);
-
         public void Offer(IWatcher watcher)
         {
             if (own is not null && own.Has(watcher, ownKinds))
@@ -117,7 +112,7 @@ public sealed class WatchRules(IWatcherSets sets)
                     return;
                 }
             }
-            _readers.Offer(watcher);
+            readers.Offer(watcher);
         }
     }
 }

@@ -254,7 +254,8 @@ internal static class ClusterRoutes
                 StatusCodes.Status200OK,
                 "application/x-tar",
                 "A silo data directory; X-Zxid is its last znode transaction. 503 if another backup is starting or data is unreachable. "
-                    + "Aborted on a read error. With Backup:KeyFile, it is encrypted, and sent as application/octet-stream."
+                    + "Aborted on a read error. With Backup:KeyFile, it is encrypted, and sent as application/octet-stream. "
+                    + "Without authorization, 403 unless the caller may read every znode."
             )
         );
     }

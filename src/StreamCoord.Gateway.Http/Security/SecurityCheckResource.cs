@@ -23,11 +23,10 @@ internal sealed class SecurityCheckResource(IClusterFigures figures, Authorizati
         string[] warnings = [.. ListWarnings(snapshot)];
         // As in the audit log, denials name users.
         ReportedDenial[] denials = context.AllowsCluster(AclOperation.Alter) ? [.. ListDenials(snapshot)] : [];
-        return new(ports, denials, warnings, warnings is [] && ports.All(port => port is { IsEncrypted: true, Remedy: null }))
-        {
-            OpenSubtrees =
-                RequestParameters.Query(context, "subtrees") == "true" && options.Enabled ? await subtrees.ListAsync(context) : null,
-        };
+        string[]? open =
+            RequestParameters.Query(context, "subtrees") == "true" && options.Enabled ? await subtrees.ListAsync(context) : null;
+        bool isSecure = warnings is [] && open is null or [] && ports.All(port => port is { IsEncrypted: true, Remedy: null });
+        return new(ports, denials, warnings, isSecure) { OpenSubtrees = open };
     }
 
     private static IEnumerable<ReportedDenial> ListDenials(ClusterSnapshot snapshot) =>

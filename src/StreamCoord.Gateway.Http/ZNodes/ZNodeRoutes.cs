@@ -30,6 +30,7 @@ internal static class ZNodeRoutes
     {
         services.AddSingleton<ZNodeRequests>();
         services.AddSingleton<IOpenSubtrees, OpenSubtrees>();
+        services.AddSingleton<IPrivateZNodes, PrivateZNodes>();
         services.AddSingleton<ZNodeResource>();
         services.AddSingleton<ZNodeWatchResource>();
         services.AddSingleton<ZNodeMultiResource>();

@@ -34,7 +34,7 @@ internal sealed class CreateAclsHandler(ISecurityStore store) : ApiHandler<Creat
             new AclRule(creation.Principal, creation.Host, (AclOperation)creation.Operation, (AclEffect)creation.PermissionType)
         );
 
-    // The Kafka protocol has no code for subjects.
+    // The Kafka protocol has no code for subjects and subtrees.
     private static AclResourceType TypeOf(sbyte code) =>
-        code == (sbyte)AclResourceType.Subject ? AclResourceType.Unknown : (AclResourceType)code;
+        code >= (sbyte)AclResourceType.Subject ? AclResourceType.Unknown : (AclResourceType)code;
 }

@@ -44,6 +44,7 @@ public sealed record AccessRequest(Principal Principal, string Host, AclOperatio
                 ? $"the subject has no ACLs, so access to the topic {options.SchemaTopic} decides"
             : isAllowed ? $"the resource has no ACLs and {nameof(options.AllowIfNoAcl)} is on"
             : Authorizer.NeedsOwnAcl(Operation, Type, Name) ? "no ACL with exactly that topic's name allows it"
+            : Type == AclResourceType.Subtree ? "no ACL allows it. Only the subtree's owner needs none"
             : "no ACL allows it";
         return $"{principal} {(isAllowed ? "may" : "may not")} {Operation} {Type} {Name}, because {reason}.";
     }

@@ -21,12 +21,16 @@ public sealed record AclBinding(AclPattern Pattern, AclRule Rule)
     public string? CheckCopy()
     {
         return !IsDefinite(Pattern.ResourceType)
-                ? "The ACL resource type must be topic, group, cluster, transactional id, delegation token, user or (over HTTP) subject."
+                ? "The ACL resource type must be topic, group, cluster, transactional id, delegation token or user. "
+                    + "Over HTTP, it can also be subject or subtree."
             : Pattern.PatternType is not (AclPatternType.Literal or AclPatternType.Prefixed)
                 ? "The ACL pattern type must be literal or prefixed."
             : Pattern.Name.Length == 0 ? "The resource name must not be empty."
             : Pattern.ResourceType == AclResourceType.Cluster && Pattern.Name != AclPattern.ClusterName
                 ? $"The cluster resource must be named {AclPattern.ClusterName}."
+            : Pattern is { ResourceType: AclResourceType.Subtree, Name: not AclPattern.Wildcard }
+            && (Pattern.Name is not ['/', _, ..] || Pattern.Name.LastIndexOf('/') > 0)
+                ? $"'{Pattern.Name}' is not a top-level znode. Name one such as /shop, or * for all."
             : Principal.TryParse(Rule.Principal) is null ? $"'{Rule.Principal}' is not of the form User:name or Role:name."
             : Rule.Host.Length == 0 ? "The host must not be empty. Use * for all hosts."
             : Rule.Operation is <= AclOperation.Any or > AclOperation.DescribeTokens ? "Invalid ACL operation."

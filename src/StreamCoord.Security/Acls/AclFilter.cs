@@ -20,7 +20,7 @@ public sealed record AclFilter(
     AclEffect Permission
 )
 {
-    /// <summary>Whether the filter can match ACLs on subjects, which the Kafka protocol cannot express.</summary>
+    /// <summary>Whether the filter can match ACLs on subjects and subtrees, which the Kafka protocol cannot express.</summary>
     public bool IncludesSubjects { get; init; }
 
     /// <summary>Returns an error message, or null if the filter is valid.</summary>
@@ -53,5 +53,5 @@ public sealed record AclFilter(
         && (Operation == AclOperation.Any || Operation == rule.Operation)
         && (Permission == AclEffect.Any || Permission == rule.Permission);
 
-    private bool Sees(AclResourceType type) => IncludesSubjects || type != AclResourceType.Subject;
+    private bool Sees(AclResourceType type) => IncludesSubjects || type < AclResourceType.Subject;
 }

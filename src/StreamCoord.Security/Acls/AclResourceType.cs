@@ -29,4 +29,7 @@ public enum AclResourceType
 
     /// <summary>A subject of the schema registry. Kafka's protocol has no such type.</summary>
     Subject = 100,
+
+    /// <summary>The owned znodes of a top-level znode such as <c>/shop</c>. Kafka's protocol has no such type.</summary>
+    Subtree = 101,
 }

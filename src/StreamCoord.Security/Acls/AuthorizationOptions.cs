@@ -31,6 +31,9 @@ public sealed class AuthorizationOptions
     /// <value>False.</value>
     public AuthorizationTrial? Trial { get; init; }
 
+    /// <summary>Whether a top-level subtree of znodes belongs to the user who creates it, as it does in a secured cluster.</summary>
+    public bool HasSubtreeOwners { get; init; }
+
     /// <summary>The schema registry's topic. Its ACLs apply to subjects that have none.</summary>
     public string SchemaTopic { get; init; } = "_schemas";
 

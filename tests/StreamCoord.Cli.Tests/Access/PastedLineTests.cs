@@ -37,17 +37,24 @@ public sealed class PastedLineTests : IAsyncLifetime
     public async Task TheCheck_ListsAnOpenSubtree_AndItsCommandClosesIt()
     {
         await RunAsync("users set other");
+        await RunAsync("znodes create /shop --acl world:anyone:cdrwa,sasl:Owner:*:");
         await RunAsync("znodes create -p /shop/locks/first");
         await RunAsync("znodes create /config/shop");
-        string[] commands = [.. (await RunAsync("security check")).Lines.Where(line => line.Contains("setAcl"))];
+        ToolResult check = await TryAsync("security check");
+        Assert.Equal(ExitCodes.Refused, check.Code);
+        string[] commands = [.. check.Lines.Where(line => line.Contains("setAcl"))];
         Assert.Equal(["/config/shop", "/shop"], commands.Select(line => line.Split(' ')[^2]));
 
         await RunAsync(commands[1].Split("streamcoord ")[1].Replace("<user>", "shop"));
 
-        Assert.DoesNotContain(" /shop", (await RunAsync("security check")).Out);
+        await RunAsync("znodes create /shop/locks/later");
+
+        Assert.DoesNotContain(" /shop", (await TryAsync("security check")).Out);
         Assert.Equal(ExitCodes.Refused, (await TryAsync("znodes delete /shop/locks/first", "--user", $"other:{Password}")).Code);
         (await TryAsync("znodes delete /shop/locks/first", "--user", $"shop:{Password}")).Done();
-        await RunAsync("znodes delete /shop/locks");
+        await RunAsync("znodes deleteall /shop/locks");
+        await RunAsync(commands[0].Split("streamcoord ")[1].Replace("<user>", "shop"));
+        await RunAsync("security check");
     }
 
     [Fact]

@@ -61,7 +61,7 @@ public sealed class DeletionHistoryTests
         Play(script, chosen.Apply);
         Assert.Equal(
             $"/q {rest.Replace("-", "", StringComparison.Ordinal)}",
-            string.Join(' ', chosen.Finish(Anyone).Select(each => each.Path))
+            string.Join(' ', chosen.Finish(Anyone, subtrees: null).Select(each => each.Path))
         );
     }
 
@@ -82,7 +82,7 @@ public sealed class DeletionHistoryTests
         }
         var replay = new SubtreeReplay(run, bytesMax);
         Play(script, replay.Apply);
-        return [.. replay.Finish(Anyone).Select(znode => znode.Path)];
+        return [.. replay.Finish(Anyone, subtrees: null).Select(znode => znode.Path)];
     }
 
     private static void Play(string script, Action<LoggedRecord> apply)

@@ -39,7 +39,10 @@ public sealed class OvertakenUndoTests
         await silo.MustAsync(new CreateOperation("/after", new byte[HistoryBytes], AclEntry.Open));
         using ZNodeDeletions deletions = ActivatorUtilities.CreateInstance<ZNodeDeletions>(silo.Services);
         DeletionRun run = Assert.Single(await deletions.ListAsync(stop));
-        Assert.Equal("new"u8.ToArray(), (await deletions.ReplayAsync(run, stop)).Finish(ZNodeCaller.Service)[^1].Data?.ToArray());
+        Assert.Equal(
+            "new"u8.ToArray(),
+            (await deletions.ReplayAsync(run, stop)).Finish(ZNodeCaller.Service, subtrees: null)[^1].Data?.ToArray()
+        );
 
         var reading = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         using var compacted = new ManualResetEventSlim();
@@ -62,7 +65,7 @@ public sealed class OvertakenUndoTests
         }
 
         CopyRefusedException refusal = await Assert.ThrowsAsync<CopyRefusedException>(async () =>
-            (await replay).Finish(ZNodeCaller.Service)
+            (await replay).Finish(ZNodeCaller.Service, subtrees: null)
         );
         Assert.Contains("was cut short", refusal.Message, StringComparison.Ordinal);
     }

@@ -63,12 +63,14 @@ internal sealed class HistoryResource(ITreeInspector tree, ZNodeRequests request
         Zxid zxid = ZNodeParameters.ZxidOf(context, "zxid") ?? throw Invalid("Specify the zxid of the version to restore.");
         ZNodeRevision revision = await FindAsync(caller, path, zxid, context.RequestAborted);
         ReadOnlyMemory<byte>? data = await ReadAsync(revision);
+        // A znode that had no owner must not become the caller's.
+        AclEntry[] acl = [.. revision.LastAcl ?? [], AclEntry.NoOwner];
         WriteOperation write =
             RequestParameters.Query(context, "version") is not null
                 ? new SetDataOperation(path, data, RequestParameters.Number(context, "version", 0, 0, int.MaxValue))
             : revision.IsEphemeral ? throw Invalid($"{path} was ephemeral, so only its client can create it again.")
-            : revision.TtlMs is { } ttlMs ? new CreateOperation(path, data, revision.LastAcl!, CreateMode.PersistentWithTtl, ttlMs)
-            : new CreateOperation(path, data, revision.LastAcl!, revision.IsContainer ? CreateMode.Container : CreateMode.Persistent);
+            : revision.TtlMs is { } ttlMs ? new CreateOperation(path, data, acl, CreateMode.PersistentWithTtl, ttlMs)
+            : new CreateOperation(path, data, acl, revision.IsContainer ? CreateMode.Container : CreateMode.Persistent);
         await requests.SendAsync(context, caller, write);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

@@ -70,7 +70,12 @@ public static class BrokerHosting
         services.AddSingleton<TreeFollowing>();
         services.AddSingleton<InternalTopicConfigs>();
         services.AddSingleton<ConfigFollower>();
-        services.AddSingleton<ChangeFeeds>();
+        services.AddSingleton(provider => new ChangeReaders(
+            provider.GetRequiredService<ZNodes.TreeFeed>(),
+            provider.GetRequiredService<ZNodes.ServiceZNodeGuard>(),
+            topicId => provider.GetRequiredService<TopicImages>().FindName(topicId)
+        ));
+        services.AddSingleton<ChangeFeeds>().AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ChangeFeeds>());
         services.AddSingleton<ReplicaConfigs>();
         services.AddSingleton<OwnedRoots>();
         services.AddSingleton<SecurityFollower>();

@@ -9,11 +9,13 @@ internal static class CopyRules
 
     private static readonly AclOperation[] Writing = [AclOperation.Write, AclOperation.Create];
 
-    /// <summary>Returns null if the topic has rules, or no source has any.</summary>
+    /// <summary>Returns null if the topic has rules, or no source has any. An ACL that covers them both does not count.</summary>
     public static AclRule[]? Plan(AclSet acls, AuthorizationOptions options, string name, string[] sources, bool isWrittenByReaders)
     {
-        AclRule[] rules = [.. sources.SelectMany(RulesOf).Distinct()];
-        if (rules is [] || RulesOf(name).Any())
+        IReadOnlyList<AclRule>[] ofSources = [.. sources.SelectMany(source => acls.For(AclResourceType.Topic, source))];
+        IReadOnlyList<AclRule>[] ofCopy = [.. acls.For(AclResourceType.Topic, name)];
+        AclRule[] rules = [.. ofSources.Except(ofCopy).SelectMany(each => each).Distinct()];
+        if (rules is [] || ofCopy.Except(ofSources).Any())
         {
             return null;
         }
@@ -31,8 +33,6 @@ internal static class CopyRules
             .. kept.Where(rule => rule.Permission == AclEffect.Allow || !Writing.Contains(rule.Operation))
                 .Union(rules.Where(GrantsRead).Concat(byRole).SelectMany(_ => Writing, (rule, other) => rule with { Operation = other })),
         ];
-
-        IEnumerable<AclRule> RulesOf(string topic) => acls.For(AclResourceType.Topic, topic).SelectMany(each => each);
 
         bool MayRead(AclRule rule, string topic) =>
             Authorizer.Allows(acls, options, rule.Principal, rule.Host, AclOperation.Read, AclResourceType.Topic, topic);

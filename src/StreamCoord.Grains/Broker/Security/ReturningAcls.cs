@@ -3,8 +3,8 @@ using StreamCoord.Security;
 namespace StreamCoord.Grains.Security;
 
 /// <summary>
-/// Keeps records that get a new name as private as they were, although ACLs belong to names (ADR 0065). The ACLs that it adds only narrow
-/// the access to the new name, so the caller needs no permission for them. Thread-safe.
+/// Keeps records that get a new name as private as they were, although ACLs belong to names (ADR 0065). The ACLs that it adds give nobody
+/// more than the original did, so the caller needs no permission for them. Thread-safe.
 /// </summary>
 internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions options)
 {
@@ -12,9 +12,6 @@ internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions o
     private static readonly AclRule Closed = new(Principal.Anonymous.ToString(), AclRule.AnyHost, AclOperation.All, AclEffect.Deny);
 
     private static readonly AclOperation[] OnRecords = [AclOperation.Read, AclOperation.Write];
-
-    /// <summary>Whether a topic can be open to all while another is private.</summary>
-    private bool MayExpose => options is { Enabled: true, AllowIfNoAcl: true };
 
     /// <summary>Whether ACLs apply at all.</summary>
     public bool IsEnabled => options.Enabled;
@@ -59,13 +56,16 @@ internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions o
     }
 
     /// <summary>
-    /// Closes a topic that receives copies of records, such as dead letters, if it is open and a source is not. ACLs that it has are an
-    /// operator's choice, and stay. It then only gets the sources' denials.
+    /// Gives a topic that receives copies of records, such as dead letters, the ACLs of their sources. ACLs that it has are an operator's
+    /// choice, and stay. It then only gets the sources' denials.
     /// </summary>
     /// <param name="name">The topic with the copies.</param>
     /// <param name="sources">The topics that they come from.</param>
+    /// <param name="isNamedAfterGroup">
+    /// False if a user has chosen the name. The topic may then be that of others, so it gets permissions only if it is open to all.
+    /// </param>
     /// <param name="isWrittenByReaders">Whether the sources' readers make the copies, with their own rights.</param>
-    public async Task CloseCopyAsync(string name, IEnumerable<string> sources, bool isWrittenByReaders = false)
+    public async Task CloseCopyAsync(string name, IEnumerable<string> sources, bool isNamedAfterGroup, bool isWrittenByReaders = false)
     {
         if (!options.Enabled)
         {
@@ -73,9 +73,10 @@ internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions o
         }
         await store.Loaded;
         (AclSet acls, string[] all) = (store.Current.Acls, [.. sources]);
+        bool isOpen = IsOpen(RulesOf(name));
         AclRule[] rules =
-            MayExpose && CopyRules.Plan(acls, options, name, all, isWrittenByReaders) is { } closing
-                ? [.. closing.DefaultIfEmpty(Closed)]
+            (isOpen || isNamedAfterGroup) && CopyRules.Plan(acls, options, name, all, isWrittenByReaders) is { } closing
+                ? [.. isOpen ? closing.DefaultIfEmpty(Closed) : closing]
                 : CopyRules.PlanDenials(acls, name, all);
         if (rules.Length > 0)
         {

@@ -18,8 +18,8 @@ internal static class SecurityPaths
 
     private static readonly AclResourceType[] Types = [.. Enum.GetValues<AclResourceType>().Where(type => type > AclResourceType.Any)];
 
-    // The first ACL on a subject creates its parent znode. Silos without a schema registry ignore it.
-    private static readonly AclResourceType[] KafkaTypes = [.. Types.Where(type => type != AclResourceType.Subject)];
+    // The first ACL on a subject or subtree creates its parent znode. Silos that do not know the type ignore it.
+    private static readonly AclResourceType[] KafkaTypes = [.. Types.Where(type => type < AclResourceType.Subject)];
 
     /// <summary>The ACL roots and their fixed descendants.</summary>
     public static IReadOnlyList<OwnedRoot> AclRoots { get; } =

@@ -2,6 +2,7 @@ using System.Globalization;
 using StreamCoord.Coordination.History;
 using StreamCoord.Events;
 using StreamCoord.Grains.Events;
+using StreamCoord.Grains.ZNodes;
 using StreamCoord.Grains.ZNodes.Copies;
 using StreamCoord.Undo;
 using StreamCoord.ZNodes;
@@ -16,6 +17,7 @@ internal sealed class ZNodeUndoer(
     ICoordination tree,
     ITreeInspector inspector,
     EventLog events,
+    ServiceZNodeGuard guard,
     ZNodeOptions options
 ) : IUndoer
 {
@@ -53,7 +55,10 @@ internal sealed class ZNodeUndoer(
             ?? throw new OperationRefusedException(ErrorCode.InvalidRequest, $"The deletion {mistake.Id} has just expired.");
         SubtreeReplay replay = await deletions.ReplayAsync(run, mistake.SinceMs, stop);
         string root = newName ?? run.Root;
-        WholeZNode[] znodes = [.. replay.Finish(caller).Select(znode => znode with { Path = root + znode.Path[run.Root.Length..] })];
+        WholeZNode[] znodes =
+        [
+            .. replay.Finish(caller, guard.Subtrees).Select(znode => znode with { Path = root + znode.Path[run.Root.Length..] }),
+        ];
         (long count, long dataBytes, _, IReadOnlyList<string> existing, _) = await importer.MergeAsync(caller, znodes, isDryRun: true);
         if (count == 0)
         {

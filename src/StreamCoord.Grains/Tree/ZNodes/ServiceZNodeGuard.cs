@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Coordination.Acls;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
@@ -22,6 +23,12 @@ internal sealed partial class ServiceZNodeGuard(
     private static readonly ZNodeRight Reading = new(AclOperation.Describe, AclResourceType.Cluster);
 
     private readonly RefusalLogThrottle _refusals = new(time);
+
+    /// <inheritdoc cref="IChangeGuard.Subtrees"/>
+    public SubtreeGuard? Subtrees { get; } = options.HasSubtreeOwners ? new(options, tree, store, time, logger) : null;
+
+    /// <inheritdoc/>
+    ISubtreeGuard? IChangeGuard.Subtrees => Subtrees;
 
     /// <inheritdoc/>
     public (ZNodeError Error, string Message)? Check(ZNodeCaller caller, ZNodePermissions change, string path)

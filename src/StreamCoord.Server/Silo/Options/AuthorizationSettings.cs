@@ -1,5 +1,6 @@
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Security;
+using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Silo.Options;
 
@@ -21,6 +22,7 @@ internal static class AuthorizationSettings
             new AuthorizationOptions
             {
                 SchemaTopic = schemaTopic,
+                HasSubtreeOwners = SecureSettings.Read(settings).IsEnabled,
                 Trial = settings.Flag("Authorization:ReportOnly", false) ? new AuthorizationTrial(TimeProvider.System) : null,
                 SuperUsers = superUsers.ToHashSet(),
                 FailedAuthenticationDelayMs = kafka.FailedAuthenticationDelayMs,

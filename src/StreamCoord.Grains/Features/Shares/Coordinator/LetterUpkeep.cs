@@ -55,7 +55,11 @@ internal sealed partial class LetterUpkeep(
     // A topic may get its ACLs after its letters were written.
     private Task CloseAsync(string groupId, ShareGroup queue) =>
         configs.SettingsOf(groupId) is { CopiesRecords: true, DeadLetterTopic: { } name } && topics.FindId(name) is not null
-            ? acls.CloseCopyAsync(name, queue.Topics.Select(topics.FindName).OfType<string>())
+            ? acls.CloseCopyAsync(
+                name,
+                queue.Topics.Select(topics.FindName).OfType<string>(),
+                isNamedAfterGroup: name == LetterTopics.Dead(groupId)
+            )
             : Task.CompletedTask;
 
     private Task CloseAsync(StoredGroup group)

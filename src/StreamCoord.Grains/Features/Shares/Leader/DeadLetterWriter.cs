@@ -86,7 +86,11 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
         IPartitionGrain target = services.Grains.GetGrain<IPartitionGrain>(
             (await services.DeadLetters.FindAsync(topic, term.Partition.Partition)).ToString()
         );
-        await (term.Settings.CopiesRecords ? services.Acls.CloseCopyAsync(topic, [term.Partition.Topic]) : Task.CompletedTask);
+        await (
+            term.Settings.CopiesRecords
+                ? services.Acls.CloseCopyAsync(topic, [term.Partition.Topic], isNamedAfterGroup: topic == LetterTopics.Dead(term.GroupId))
+                : Task.CompletedTask
+        );
         await StartReaderAsync(topic);
         using var reader = new ShareReader(term, 64 * 1024);
         List<Task> appends = [];

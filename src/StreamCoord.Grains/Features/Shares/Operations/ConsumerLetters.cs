@@ -54,6 +54,7 @@ internal sealed class ConsumerLetters(
         acls.CloseCopyAsync(
             LetterTopics.Dead(groupId),
             topics.Where(topic => !LetterTopics.MayBeRedriven(topic)),
+            isNamedAfterGroup: true,
             isWrittenByReaders: true
         );
 
@@ -89,7 +90,7 @@ internal sealed class ConsumerLetters(
             return handled.Message;
         }
         string name = LetterTopics.Redriven(groupId, topic);
-        await acls.CloseCopyAsync(name, [topic]);
+        await acls.CloseCopyAsync(name, [topic], isNamedAfterGroup: true);
         ITopicGrain target = grains.GetGrain<ITopicGrain>(name);
         TopicReply reply = await target.Describe();
         if (reply.Error == ErrorCode.UnknownTopicOrPartition)

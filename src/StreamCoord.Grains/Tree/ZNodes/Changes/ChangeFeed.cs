@@ -13,8 +13,9 @@ namespace StreamCoord.Grains.ZNodes.Changes;
 /// the log is empty or the tree's history no longer reaches that position. An instance runs once, in one leader epoch; the next leader's
 /// feed resumes from the log.
 /// </summary>
-/// <remarks>Only world-readable data is written.</remarks>
-internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path, ICoordination tree, TimeProvider time) : IDisposable
+/// <remarks>Only what the reader may read is written.</remarks>
+internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path, ZNodeCaller reader, ICoordination tree, TimeProvider time)
+    : IDisposable
 {
     private const int ChangesMax = 100_000;
     private const int ChangesAtOnce = 500;
@@ -38,7 +39,7 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
         // The previous leader's tree may have been ahead of this one. The watch would then report changes that are already written.
         await tree.SyncAsync().WaitAsync(stop);
         var channel = new ChangeChannel(ChangesMax);
-        await using ICoordinationConnection connection = tree.Connect(ZNodeCaller.Anonymous, channel);
+        await using ICoordinationConnection connection = tree.Connect(reader, channel);
         connection.AddWatch(0, path, WatchKinds.PersistentRecursive);
         ZNodeReply armed = await channel.Armed.WaitAsync(stop);
         if (!armed.IsOk)
@@ -88,15 +89,7 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
         int skipped = 0;
         try
         {
-            await foreach (
-                WatchEvent change in tree.ReadHistoryAsync(
-                    ZNodeCaller.Anonymous,
-                    path,
-                    WatchKinds.PersistentRecursive,
-                    position.After,
-                    stop
-                )
-            )
+            await foreach (WatchEvent change in tree.ReadHistoryAsync(reader, path, WatchKinds.PersistentRecursive, position.After, stop))
             {
                 if (change.Zxid > end)
                 {
@@ -174,13 +167,13 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
     private async Task<List<string>> FindPathsAsync()
     {
         List<string> paths = [];
-        if ((await tree.RequestAsync(ZNodeCaller.Anonymous, new ExistsOperation(path))).IsOk)
+        if ((await tree.RequestAsync(reader, new ExistsOperation(path))).IsOk)
         {
             paths.Add(path);
         }
         for (int i = 0; i < paths.Count; i++)
         {
-            ZNodeReply children = await tree.RequestAsync(ZNodeCaller.Anonymous, new GetChildrenOperation(paths[i]));
+            ZNodeReply children = await tree.RequestAsync(reader, new GetChildrenOperation(paths[i]));
             string parent = paths[i] == "/" ? "" : paths[i];
             paths.AddRange((children.Names ?? []).Select(name => $"{parent}/{name}"));
         }
@@ -194,10 +187,7 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
         {
             return [];
         }
-        ZNodeReply reply = await tree.RequestAsync(
-            ZNodeCaller.Anonymous,
-            new MultiReadOperation([.. paths.Select(znode => new GetDataOperation(znode))])
-        );
+        ZNodeReply reply = await tree.RequestAsync(reader, new MultiReadOperation([.. paths.Select(znode => new GetDataOperation(znode))]));
         return reply.Results is { } results
             ? paths.Zip(results).Where(pair => pair.Second.IsOk).ToDictionary(pair => pair.First, pair => pair.Second)
             : throw new CoordinationUnavailableException(reply.Message ?? reply.Error.ToString());

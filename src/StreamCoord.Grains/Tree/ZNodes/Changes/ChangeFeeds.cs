@@ -2,6 +2,7 @@ using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Problems;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.ZNodes.Changes;
@@ -10,8 +11,13 @@ namespace StreamCoord.Grains.ZNodes.Changes;
 /// Runs a change feed for each topic that sets <see cref="StreamCoord.Topics.TopicConfigs.ZNodesPath"/> and is led by this silo. One per
 /// silo.
 /// </summary>
-internal sealed partial class ChangeFeeds(ReplicaRegistry replicas, ICoordination tree, TimeProvider time, ILogger<ChangeFeeds> logger)
-    : BackgroundJob(new JobSchedule(IntervalMs), time, logger)
+internal sealed partial class ChangeFeeds(
+    ReplicaRegistry replicas,
+    ICoordination tree,
+    ChangeReaders readers,
+    TimeProvider time,
+    ILogger<ChangeFeeds> logger
+) : BackgroundJob(new JobSchedule(IntervalMs), time, logger), IProblemSource
 {
     private const int IntervalMs = 1_000;
 
@@ -21,38 +27,48 @@ internal sealed partial class ChangeFeeds(ReplicaRegistry replicas, ICoordinatio
     // The last error logged for each path, to suppress repeats.
     private readonly ConcurrentDictionary<string, string> _problems = new();
 
+    // The topics that wait for a grant. Each round replaces it.
+    private volatile ClusterProblem[] _waiting = [];
+
+    public IEnumerable<ClusterProblem> Problems => _waiting;
+
     // A follower counts too, because it can become the leader at any time.
     protected override bool IsIdle => _feeds.Count == 0 && replicas.FirstPartitions.All(replica => replica.Settings.ZNodesPath is null);
 
     /// <summary>Restarts feeds that have ended, and stops those whose path has changed or whose term has ended.</summary>
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        PartitionReplica[] wanted =
+        (PartitionReplica Replica, string Path, ZNodeCaller? Reader, ClusterProblem? Problem)[] led =
         [
-            .. replicas.FirstPartitions.Where(replica => replica is { IsInternal: false, MayLead: true, Settings.ZNodesPath: not null }),
+            .. from replica in replicas.FirstPartitions
+            where replica is { IsInternal: false, MayLead: true }
+            let path = replica.Settings.ZNodesPath
+            where path is not null
+            let access = readers.Find(replica.TopicId, path, isRunning: _feeds.ContainsKey(replica.TopicId))
+            select (replica, path, access.Reader, access.Problem),
         ];
+        _waiting = [.. led.Select(each => each.Problem).OfType<ClusterProblem>()];
         foreach ((TopicId topicId, Feed feed) in _feeds.ToArray())
         {
             if (
                 feed.Running.IsCompleted
                 || feed.Term.HasEnded
-                || !wanted.Any(replica => replica.TopicId == topicId && replica.Settings.ZNodesPath == feed.Path)
+                || !led.Any(each => each.Replica.TopicId == topicId && each.Path == feed.Path && each.Reader is not null)
             )
             {
                 _feeds.Remove(topicId);
                 await feed.StopAsync();
             }
         }
-        foreach (PartitionReplica replica in wanted.Where(replica => !_feeds.ContainsKey(replica.TopicId)))
+        foreach ((PartitionReplica replica, string path, ZNodeCaller? reader, _) in led)
         {
-            string path = replica.Settings.ZNodesPath!;
-            if (await TryLeadAsync(replica, path) is { } term)
+            if (reader is not null && !_feeds.ContainsKey(replica.TopicId) && await TryLeadAsync(replica, path) is { } term)
             {
                 var stop = CancellationTokenSource.CreateLinkedTokenSource(stopping, term.Ended);
                 _feeds[replica.TopicId] = new Feed(
                     path,
                     term,
-                    RunFeedAsync(new ChangeFeed(term.Log, term.Epoch, path, tree, Time), path, stop.Token),
+                    RunFeedAsync(new ChangeFeed(term.Log, term.Epoch, path, reader, tree, Time), path, stop.Token),
                     stop
                 );
             }

@@ -27,7 +27,8 @@ internal sealed class RevisionReader(TreeFeed feed, TreeLog log) : IDisposable
         CancellationToken stop
     )
     {
-        var walk = new RevisionWalk(caller);
+        await feed.Loaded.WaitAsync(stop);
+        var walk = new RevisionWalk(caller, path, feed.Tree.Subtrees);
         List<ZNodeRevision> found = [];
         bool hasGaps = false;
         bool isAtStart = false;
@@ -62,7 +63,8 @@ internal sealed class RevisionReader(TreeFeed feed, TreeLog log) : IDisposable
 
     public async Task<ZNodeRevision?> FindAsync(ZNodeCaller caller, string path, Zxid zxid, CancellationToken stop)
     {
-        var walk = new RevisionWalk(caller);
+        await feed.Loaded.WaitAsync(stop);
+        var walk = new RevisionWalk(caller, path, feed.Tree.Subtrees);
         await foreach (Window window in ScanAsync(caller, path, stop))
         {
             if (window.Records.SelectMany(walk.Take).FirstOrDefault(revision => revision.Zxid == zxid) is { } found)
@@ -100,7 +102,6 @@ internal sealed class RevisionReader(TreeFeed feed, TreeLog log) : IDisposable
 
     private async IAsyncEnumerable<Window> ScanAsync(ZNodeCaller caller, string path, [EnumeratorCancellation] CancellationToken stop)
     {
-        await feed.Loaded.WaitAsync(stop);
         Offset end;
         lock (feed.Tree.Gate)
         {

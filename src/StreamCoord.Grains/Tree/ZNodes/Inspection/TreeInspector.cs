@@ -9,6 +9,7 @@ namespace StreamCoord.Grains.ZNodes.Inspection;
 /// <summary>Inspects this silo's replica of the tree. Thread-safe.</summary>
 internal sealed class TreeInspector(
     TreeFeed feed,
+    TreeLog log,
     TreeLease lease,
     RevisionReader reader,
     SessionClients clients,
@@ -63,8 +64,12 @@ internal sealed class TreeInspector(
         var search = new OpenSubtreeSearch(feed.Tree, caller, IsOfService, countMax);
         await RunAsync(search.Step, cancellationToken);
         return search.Found;
+    }
 
-        bool IsOfService(string path) => ServiceZNodes.Find(ServiceZNodes.ToTablePath(path, options.ServiceRoot)) is not null;
+    public async Task<string?> FindPrivateAsync(ZNodeCaller caller, CancellationToken cancellationToken)
+    {
+        await feed.Loaded.WaitAsync(cancellationToken);
+        return await new PrivateZNodeSearch(log, caller, IsOfService).RunAsync(feed.Tree.NextOffset, cancellationToken);
     }
 
     public async Task<IReadOnlyList<LiveSession>> ListSessionsAsync()
@@ -121,6 +126,8 @@ internal sealed class TreeInspector(
                 [.. revisions.Select(revision => revision.Zxid)],
                 Math.Max(0, revisions.Min(revision => revision.TimestampMs) - ClockSkewMs)
             );
+
+    private bool IsOfService(string path) => ServiceZNodes.Find(ServiceZNodes.ToTablePath(path, options.ServiceRoot)) is not null;
 
     private async Task RunAsync(Func<bool> step, CancellationToken cancellationToken)
     {
