@@ -58,11 +58,14 @@ public sealed class GroupOptions
     public int OffsetMetadataMax { get; init; } = 4_096;
 
     /// <summary>
-    /// How long offsets are kept after the group empties or a standalone consumer commits. Default 7 days, as Kafka's
-    /// <c>offsets.retention.minutes</c>.
+    /// How long offsets are kept after the group empties or a standalone consumer commits. Default -1, because the seven days of
+    /// Kafka's <c>offsets.retention.minutes</c> make an app skip records after a longer pause.
     /// </summary>
-    [Option("Groups:OffsetsRetentionMs", min: 1)]
-    public long OffsetsRetentionMs { get; init; } = 7L * 24 * 60 * 60 * 1_000;
+    [Option("Groups:OffsetsRetentionMs", min: 1, MinusOne = "as long as their records")]
+    public long OffsetsRetentionMs { get; init; } = -1;
+
+    /// <summary>How long offsets stay in any case.</summary>
+    internal long OffsetsIdleMs => OffsetsRetentionMs < 0 ? 7 * TimeSpan.MillisecondsPerDay : OffsetsRetentionMs;
 
     /// <summary>How often expired offsets are removed. Default 10 min, as Kafka's <c>offsets.retention.check.interval.ms</c>.</summary>
     [Option("Groups:RetentionCheckIntervalMs", min: 1)]

@@ -348,8 +348,8 @@ internal sealed class BrokerConfigs
             ),
             Number(
                 "offsets.retention.minutes",
-                (int)(groups.OffsetsRetentionMs / MinuteMs),
-                (int)(defaults.OffsetsRetentionMs / MinuteMs),
+                (int)(groups.OffsetsIdleMs / MinuteMs),
+                (int)(defaults.OffsetsIdleMs / MinuteMs),
                 "Offset retention after a group becomes empty."
             ),
             Number(

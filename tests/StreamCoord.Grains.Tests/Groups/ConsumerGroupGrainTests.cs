@@ -1,10 +1,12 @@
 using System.Runtime.CompilerServices;
 using System.Text;
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Groups;
 using StreamCoord.Groups.Storage;
+using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.TestSupport;
@@ -149,6 +151,36 @@ public sealed class ConsumerGroupGrainTests : IAsyncDisposable
         await UntilAsync(time, async () => (await ListAsync()).Count == 0);
         await _silo!.RestartAsync();
         Assert.Equal(-1, await Client("g").FetchAsync("u"));
+    }
+
+    [Fact]
+    public async Task NearTheLimitOnGroups_TheLongestIdleGo_ButNoneWithinSevenDays()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));
+        long others = 0;
+        var limits = new ClientLimits(1 << 30, new SocketShare(10_000, () => 10_000), time) { Groups = new("groups", 100, "wait", time) };
+        await StartAsync(time: time, limits: limits);
+        limits.Groups.Measure = () =>
+            Volatile.Read(ref others) + _silo!.Services.GetRequiredService<OffsetsPartitions>().Loaded.Sum(term => term.Count);
+        await Client("oldest").CommitAsync(1);
+        time.Advance(TimeSpan.FromDays(1));
+        await Client("old").CommitAsync(1);
+        time.Advance(TimeSpan.FromDays(8));
+        await Client("recent").CommitAsync(1);
+
+        Volatile.Write(ref others, 58);
+        await UntilGoneAsync("oldest");
+        Assert.Equal(1, await Client("old").FetchAsync());
+        Volatile.Write(ref others, 70);
+        await UntilGoneAsync("old");
+        Assert.Equal(1, await Client("recent").FetchAsync());
+
+        Task UntilGoneAsync(string groupId) =>
+            Poll.UntilAsync(async () =>
+            {
+                time.Advance(TimeSpan.FromMinutes(10));
+                return await Client(groupId).FetchAsync() == -1;
+            });
     }
 
     [Fact]
@@ -383,14 +415,21 @@ public sealed class ConsumerGroupGrainTests : IAsyncDisposable
         }
     }
 
-    private async Task StartAsync(GroupOptions? options = null, FakeTimeProvider? time = null)
+    private async Task StartAsync(GroupOptions? options = null, FakeTimeProvider? time = null, ClientLimits? limits = null)
     {
         options ??= new GroupOptions { InitialRebalanceDelayMs = 0 };
         _silo = await TreeSilo.StartAsync(
             new TreeSiloOptions
             {
                 Time = time,
-                Silo = silo => silo.AddGroups(_partitions is { } count ? new GroupOptions { OffsetsPartitions = count } : options),
+                Silo = silo =>
+                {
+                    silo.AddGroups(_partitions is { } count ? new GroupOptions { OffsetsPartitions = count } : options);
+                    if (limits is not null)
+                    {
+                        silo.Services.AddSingleton(limits);
+                    }
+                },
             }
         );
     }

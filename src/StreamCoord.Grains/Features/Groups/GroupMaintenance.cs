@@ -13,6 +13,7 @@ namespace StreamCoord.Grains.Groups;
 internal sealed class GroupMaintenance(
     OffsetsPartitions partitions,
     OffsetTopics topics,
+    OffsetExpiry expiry,
     IGrainFactory grains,
     GroupOptions options,
     TimeProvider time,
@@ -22,14 +23,19 @@ internal sealed class GroupMaintenance(
     /// <inheritdoc/>
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
+        List<OffsetsTerm> terms = [];
         foreach (CoordinatorPartition<OffsetsTerm> partition in await partitions.FindUsedAsync())
         {
-            OffsetsTerm term = await partition.GetTermAsync();
+            terms.Add(await partition.GetTermAsync());
+        }
+        await expiry.SurveyAsync(terms.SelectMany(term => term.Groups), stopping);
+        foreach (OffsetsTerm term in terms)
+        {
             ClockReading now = Time.Read();
             await term.AppendAllAsync(term.Saved.RemoveExpired(now));
             foreach (
                 StoredGroup group in term.Groups.Where(group =>
-                    group.NeedsMaintenance(options.OffsetsRetentionMs, now) || !group.ListTopics().All(topics.IsCurrent)
+                    group.NeedsMaintenance(options.OffsetsIdleMs, expiry, now) || !group.ListTopics().All(topics.IsCurrent)
                 )
             )
             {

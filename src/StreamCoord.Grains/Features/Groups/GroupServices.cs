@@ -8,6 +8,7 @@ namespace StreamCoord.Grains.Groups;
 /// <param name="Topics">The topics.</param>
 /// <param name="OffsetTopics">The topics that offsets belong to.</param>
 /// <param name="Histories">The losses of history that offsets have outlived.</param>
+/// <param name="Expiry">Says which idle offsets may go.</param>
 /// <param name="Configs">The group configurations.</param>
 /// <param name="NewId">Makes member ids.</param>
 /// <param name="Events">The audit, if the silo has one.</param>
@@ -15,6 +16,7 @@ internal sealed record GroupServices(
     TopicImages Topics,
     OffsetTopics OffsetTopics,
     OffsetHistories Histories,
+    OffsetExpiry Expiry,
     GroupConfigStore Configs,
     IdSource NewId,
     IEventLog? Events = null

@@ -55,7 +55,7 @@ internal sealed class GroupsFeature : IFeature
         services.AddSingleton<IMarkedTopic>(provider => provider.GetRequiredService<OffsetsPartitions>());
         services.AddSingleton(new GroupConfigs(options));
         services.AddSingleton<ITopicNames>(provider => provider.GetRequiredService<TopicImages>());
-        services.AddSingleton<OffsetTopics>().AddSingleton<OffsetHistories>();
+        services.AddSingleton<OffsetTopics>().AddSingleton<OffsetHistories>().AddSingleton<OffsetExpiry>();
         services.AddSingleton<KeptOffsets>().AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<KeptOffsets>());
         services.AddSingleton<GroupServices>();
         services.AddSingleton<IResetPlanner, ResetPlanner>().AddSingleton<IRecordSkips, RecordSkips>();

@@ -83,7 +83,7 @@ internal sealed partial class LiveGroup
         (_options, _around, _time, _logger) = (context.Options, context.Around, context.Time, context.Logger);
         (_audit, _committedMs) = (_around.Events is { } events ? new GroupAudit(groupId, events, _around.Topics, _time) : null, NowMs);
         _saver = _audit is null ? null : new OffsetSaver(groupId, term, _around.Topics, _time);
-        _offsets = new StoredOffsets(groupId, _stored, _options, _around.Histories);
+        _offsets = new StoredOffsets(groupId, _stored, _options, _around.Histories, _around.Expiry);
         _classic = _stored.Metadata is { } metadata
             ? new ClassicGroup(groupId, _options, ToSteady(metadata), NowMs)
             : new ClassicGroup(groupId, _options, NowMs);

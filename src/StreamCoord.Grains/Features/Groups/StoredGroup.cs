@@ -182,12 +182,14 @@ internal sealed class StoredGroup(string groupId)
     }
 
     /// <summary>True if the group needs maintenance even without requests: sessions or offsets may expire, or it can be deleted.</summary>
-    public bool NeedsMaintenance(long retentionMs, ClockReading now)
+    public bool NeedsMaintenance(long idleMs, OffsetExpiry expiry, ClockReading now)
     {
         lock (Gate)
         {
             bool hasOffsets = Offsets.Count > 0 || Offsets.HasPending;
-            return MemberCount > 0 || (HasType && !hasOffsets) || Offsets.MayExpire(retentionMs, now);
+            return MemberCount > 0
+                || (HasType && !hasOffsets)
+                || (Offsets.MayExpire(idleMs, now) && Offsets.All.Any(each => expiry.MayGo(groupId, each.Key, each.Value)));
         }
     }
 

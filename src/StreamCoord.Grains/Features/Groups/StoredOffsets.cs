@@ -9,7 +9,13 @@ namespace StreamCoord.Grains.Groups;
 /// Reads a group's stored offsets, encodes changes as records and applies them once they are durable. A change to null is a deletion.
 /// Thread-safe: it takes the stored group's lock.
 /// </summary>
-internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOptions options, OffsetHistories histories)
+internal sealed class StoredOffsets(
+    string groupId,
+    StoredGroup stored,
+    GroupOptions options,
+    OffsetHistories histories,
+    OffsetExpiry expiry
+)
 {
     /// <summary>True if there are no committed or pending offsets.</summary>
     public bool IsEmpty()
@@ -79,7 +85,12 @@ internal sealed class StoredOffsets(string groupId, StoredGroup stored, GroupOpt
     {
         lock (stored.Gate)
         {
-            return stored.Offsets.FindExpired(group, options.OffsetsRetentionMs, now);
+            return
+            [
+                .. stored
+                    .Offsets.FindExpired(group, options.OffsetsIdleMs, now)
+                    .Where(partition => stored.Offsets.Find(partition) is not { } committed || expiry.MayGo(groupId, partition, committed)),
+            ];
         }
     }
 

@@ -166,7 +166,7 @@ internal sealed class GroupSync(MirrorStore store, MirrorTasks tasks, MirrorServ
 
     private bool IsDue(Copy copy) =>
         copy.RenewedAt is not { } at
-        || services.Time.GetElapsedTime(at).TotalMilliseconds >= services.Groups.OffsetsRetentionMs / RenewalsPerRetention;
+        || services.Time.GetElapsedTime(at).TotalMilliseconds >= services.Groups.OffsetsIdleMs / RenewalsPerRetention;
 
     private Task SaveAsync(HashSet<string> moved, long[]? settled) =>
         moved.SetEquals(store.Mirror.MovedGroups) && (settled is null || store.Mirror.SettledGroups?.ToHashSet().SetEquals(settled) == true)
