@@ -29,8 +29,6 @@ public static class QueueSetup
         [ShareConfigs.CopiesRecords] = "true",
     };
 
-    private static readonly KeyValuePair<string, string> Refusing = new(ShareConfigs.Overflow, "refuse");
-
     /// <summary>Creates a queue. Returns <see cref="ErrorCode.DuplicateResource"/> and changes nothing if the share group exists.</summary>
     public static Task<GroupReply> CreateAsync(IGrainFactory grains, QueueDefinition queue) =>
         CreateAsync(grains, queue, CancellationToken.None);
@@ -47,14 +45,6 @@ public static class QueueSetup
         Dictionary<string, string> configs = queue
             .Configs.UnionBy(Safe.Append(new(ShareConfigs.DeadLetterTopic, queue.DeadLetterTopic)), config => config.Key)
             .ToDictionary();
-        // An existing queue keeps its behavior. A cluster with an older silo rejects the setting, and gets the queue without it.
-        if (
-            !present.Configs.ContainsKey(ShareConfigs.RetentionWaits)
-            && (await ConfigureAsync(queue.Name, [Refusing], validateOnly: true).ConfigureAwait(false)).Error != ErrorCode.InvalidConfig
-        )
-        {
-            configs.TryAdd(Refusing.Key, Refusing.Value);
-        }
         Dictionary<string, string> ofLetters = configs
             .Where(config => config.Key is ShareConfigs.RetentionWaits or ShareConfigs.RetainedBytesMax or ShareConfigs.Overflow)
             .UnionBy(Retaining, config => config.Key)
@@ -146,6 +136,12 @@ public static class QueueSetup
     private static async Task<GroupReply> CreateTopicsAsync(IGrainFactory grains, QueueDefinition queue)
     {
         TopicReply jobs = await EnsureTopicAsync(grains, queue.Topic, queue.Partitions, queue, []).ConfigureAwait(false);
+        return await CreateLetterTopicAsync(grains, queue, jobs).ConfigureAwait(false);
+    }
+
+    /// <summary>Creates a queue's dead letter topic unless it exists, with room for the largest of these jobs.</summary>
+    internal static async Task<GroupReply> CreateLetterTopicAsync(IGrainFactory grains, QueueDefinition queue, TopicReply jobs)
+    {
         if (jobs.Topic is null)
         {
             return new(jobs.Error, jobs.Message);

@@ -81,7 +81,11 @@ public sealed partial class ShareConfigs(ShareOptions options)
         Word(BackoffMode, ["off", "fixed", "exponential"], "Whether a record waits after a failed delivery."),
         Int(BackoffMs, 2_000, 0, int.MaxValue, "The wait after the first failed delivery."),
         Int(BackoffMsMax, 60_000, 0, int.MaxValue, "The longest exponential wait."),
-        Word(DeadLetterTopic, [""], "The topic for records that the group gives up on.") with
+        Word(
+            DeadLetterTopic,
+            [""],
+            "The topic for records that the group gives up on. Unset, the first failure sets it. Empty drops them."
+        ) with
         {
             Form = ("a topic name that does not begin with __, or empty", text =>
                 text is "" || (text is not ['_', '_', ..] && TopicName.Check(text) is null)
@@ -100,7 +104,7 @@ public sealed partial class ShareConfigs(ShareOptions options)
             [],
             "How many bytes of a partition they keep for this group."
         ),
-        Word(Overflow, ["delete", "refuse"], "What happens at that limit: the oldest records are deleted, or producers are refused."),
+        Word(Overflow, ["refuse", "delete"], "What happens at that limit: producers are refused, or the oldest records are deleted."),
         Int("share.assignment.interval.ms", 0, 0, 15_000, AssignsAtOnce) with
         {
             Acts = false,
@@ -149,6 +153,7 @@ public sealed partial class ShareConfigs(ShareOptions options)
             BackoffMsMax = Math.Max(Number(BackoffMs), Number(BackoffMsMax)),
             DoublesBackoff = Text(BackoffMode) == "exponential",
             DeadLetterTopic = Text(DeadLetterTopic) is { Length: > 0 } topic ? topic : null,
+            DropsFailed = configs.ContainsKey(DeadLetterTopic) && Text(DeadLetterTopic) is "",
             CopiesRecords = Text(CopiesRecords) == "true",
             DelaysRetention = Text(RetentionWaits) == "true",
             RetainedBytesMax = Math.Min(long.Parse(Text(RetainedBytesMax), CultureInfo.InvariantCulture), options.RetainedBytesMax),

@@ -44,8 +44,11 @@ public sealed record ShareSettings
     /// <summary>Whether each further failure doubles the backoff.</summary>
     public required bool DoublesBackoff { get; init; }
 
-    /// <summary>Where failed records go; null to drop them.</summary>
+    /// <summary>Where failed records go; null if the group has no such topic, or none yet.</summary>
     public required string? DeadLetterTopic { get; init; }
+
+    /// <summary>Whether an operator has chosen to have no such topic. Otherwise the first failed record creates one.</summary>
+    internal bool DropsFailed { get; init; }
 
     /// <summary>Whether a dead letter has the key, value and headers of its record.</summary>
     public required bool CopiesRecords { get; init; }

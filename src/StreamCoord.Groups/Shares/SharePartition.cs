@@ -528,7 +528,7 @@ public sealed class SharePartition
     private void GiveUp(long offset, string reason)
     {
         (Totals.Failures, Version) = (Totals.Failures + 1, Version + 1);
-        if (Settings.DeadLetterTopic is null)
+        if (Settings is { DeadLetterTopic: null, DropsFailed: true })
         {
             Totals.Dropped++;
             Finish(offset);

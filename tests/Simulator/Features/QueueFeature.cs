@@ -20,7 +20,9 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
     private const int CallTimeoutMs = 5_000;
     private const int DrainMsMax = 90_000;
 
-    private static readonly ShareSettings Settings = new ShareConfigs(new ShareOptions()).Read(new Dictionary<string, string>()) with
+    private static readonly ShareSettings Settings = new ShareConfigs(new ShareOptions()).Read(
+        new Dictionary<string, string> { [ShareConfigs.DeadLetterTopic] = "" }
+    ) with
     {
         LockDurationMs = 2_000,
         DeliveryLimit = 100,

@@ -8,7 +8,9 @@ namespace StreamCoord.Groups.Tests.Shares;
 
 public sealed class SharePartitionTests
 {
-    private static readonly ShareSettings Defaults = new ShareConfigs(new()).Read(new Dictionary<string, string>());
+    private static readonly ShareSettings Defaults = new ShareConfigs(new()).Read(
+        new Dictionary<string, string> { [ShareConfigs.DeadLetterTopic] = "" }
+    );
 
     private static readonly string FirstHead = $"0000{0:X32}{5:X16}{3:X8}{1_028:X16}{0:X16}{1:X16}01";
 

@@ -30,7 +30,9 @@ public sealed class ShareSimulationTests
         [
             .. Enumerable.Range(0, Count).Select(i => (i * gap, random.Next(12), random.Next(9) == 0 ? random.NextInt64(900_000) : 0)),
         ];
-        private readonly ShareSettings _settings = new ShareConfigs(new()).Read(new Dictionary<string, string>()) with
+        private readonly ShareSettings _settings = new ShareConfigs(new()).Read(
+            new Dictionary<string, string> { [ShareConfigs.DeadLetterTopic] = "" }
+        ) with
         {
             DeadLetterTopic = "dlq",
             RecordLocks = random.Next(1, 20),

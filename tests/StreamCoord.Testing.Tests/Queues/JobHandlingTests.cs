@@ -145,9 +145,9 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
 
         await MaintainAsync();
         await UntilProblemAsync($"waits for unfinished jobs of queue '{Name}'");
-        await ConfigureAsync(new ConfigChange(ShareConfigs.DeadLetterTopic, null));
+        await ConfigureAsync(new ConfigChange(ShareConfigs.DeadLetterTopic, ""));
         await AnswerAsync("reject", await TakeAsync("kept", 1));
-        await UntilProblemAsync($"has dropped 1 job of '{Name}'");
+        await UntilAsync(progress => progress.Dropped == 1);
         await ProduceAsync(Job("lost") with { TimestampMs = 1 });
         await ConfigureAsync(new ConfigChange(ShareConfigs.RetentionWaits, "false"));
         await MaintainAsync();
@@ -177,9 +177,21 @@ public sealed class JobHandlingTests(QueueServer fixture) : QueueScenario(fixtur
     }
 
     [Fact]
-    public async Task AQueueThatExistedBefore_KeepsDeletingItsOldestJobs()
+    public async Task AGroupThatHoldsRetention_RefusesProducers_WithoutASettingForThat()
     {
-        await ConfigureAsync(new ConfigChange(ShareConfigs.RetentionWaits, "true"));
+        await FillAsync();
+        await ConfigureAsync(new ConfigChange(ShareConfigs.Overflow, null));
+
+        await MaintainAsync();
+
+        await UntilProblemAsync($"Queue '{Name}' is full");
+        await TakeAsync("oldest", 1);
+    }
+
+    [Fact]
+    public async Task AQueueThatIsSetToDelete_DeletesItsOldestJobs()
+    {
+        await ConfigureAsync(new ConfigChange(ShareConfigs.Overflow, "delete"));
 
         await FillAsync();
 

@@ -46,6 +46,28 @@ public sealed class QueueTests(QueueServer fixture) : QueueScenario(fixture)
     }
 
     [Fact]
+    public async Task AGroupThatAClientStarts_KeepsAFailedJobAsADeadLetter_AndHoldsUpNoRetention()
+    {
+        await ConfigureAsync(new ConfigChange(ShareConfigs.OffsetReset, "earliest"));
+        await ProduceAsync(Job("poison") with { TimestampMs = 1 });
+        using (var enough = CancellationTokenSource.CreateLinkedTokenSource(Stop))
+        {
+            using var consumer = new ShareConsumer(Fixture.Server.BootstrapServers, Name, Name);
+            Task working = consumer.RunAsync((_, _) => AcknowledgeType.Reject, enough.Token);
+            await UntilAsync(progress => progress is { Failures: 1, Depth: 0, Dropped: 0 });
+            await enough.CancelAsync();
+            await working;
+        }
+        await ProduceAsync(Job("unread") with { TimestampMs = 1 });
+        await Client.Topics.AlterConfigsAsync(Name, [new(TopicConfigs.RetentionMs, "1")], Stop);
+
+        await MaintainAsync();
+
+        await UntilAsync(progress => progress is { Depth: 0, Deleted: 1 });
+        Assert.Equal("poison", Assert.Single(await UntilDeadAsync(1)).Record!.Value!.Text);
+    }
+
+    [Fact]
     public async Task Delays_HoldUpOnlyTheirKey_AndOutlastTheLeader()
     {
         await ConfigureAsync(new ConfigChange(ShareConfigs.KeyOrder, "true"));

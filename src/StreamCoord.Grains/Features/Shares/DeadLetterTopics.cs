@@ -1,3 +1,4 @@
+using StreamCoord.Events;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
@@ -24,6 +25,35 @@ internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore co
             : Check(name, await grains.GetGrain<ITopicGrain>(name).Describe()) ?? await FindLeftBehindAsync(groupId, name);
     }
 
+    /// <summary>The topic that a group without one gets for its dead letters.</summary>
+    public string DefaultOf(string groupId) =>
+        QueueDefinition.FitTopic((options.Shares.DeadLetterPrefix.TrimEnd('*') is [_, ..] prefix ? prefix : "dlq.") + groupId);
+
+    /// <summary>
+    /// A client can start a share group without configuring it. When the first job of such a group fails, this gives it the dead letters
+    /// of a queue, and changes nothing else. Can be repeated, also by several silos at once.
+    /// </summary>
+    /// <exception cref="ShareException">A step failed.</exception>
+    public async Task ProvideAsync(string groupId, string jobTopic)
+    {
+        Origin.Current = new("dead-letters", "unknown", "internal");
+        KeyValuePair<string, string> named = new(ShareConfigs.DeadLetterTopic, DefaultOf(groupId));
+        var queue = new QueueDefinition(groupId, jobTopic) { Configs = new Dictionary<string, string>([named]) };
+        GroupReply created = await QueueSetup.CreateLetterTopicAsync(
+            grains,
+            queue,
+            await grains.GetGrain<ITopicGrain>(jobTopic).Describe()
+        );
+        ShareException.ThrowIfFailed(created.Error, created.Message);
+        // The reader comes first, so that retention waits for every letter.
+        await SetMissingAsync(
+            ShareIds.LetterReaderOf(groupId),
+            new(ShareConfigs.OffsetReset, "earliest"),
+            new(ShareConfigs.RetentionWaits, "true")
+        );
+        await SetMissingAsync(groupId, new(named.Key, named.Value), new(ShareConfigs.CopiesRecords, "true"));
+    }
+
     /// <summary>Returns the partition for the dead letters of a partition.</summary>
     /// <exception cref="ShareException">The topic cannot take them.</exception>
     public async Task<TopicPartition> FindAsync(string name, int source)
@@ -47,6 +77,18 @@ internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore co
             ShareException.ThrowIfFailed(reply.Error, reply.Message);
         }
         return new(name, source % reply.Topic!.Partitions.Count);
+    }
+
+    private async Task SetMissingAsync(string groupId, params ConfigChange[] wanted)
+    {
+        IGroupConfigGrain group = grains.GetGrain<IGroupConfigGrain>(groupId);
+        GroupConfigReply reply = await group.Describe();
+        if (reply.Error == ErrorCode.None && Array.FindAll(wanted, each => !reply.Configs.ContainsKey(each.Name)) is [_, ..] missing)
+        {
+            reply = await GroupChanges.AlterAsync(group, missing, call => call());
+        }
+        ShareException.ThrowIfFailed(reply.Error, reply.Message);
+        await configs.SyncAsync(groupId);
     }
 
     // Only the letters in the configured topic can be listed, put back and purged.

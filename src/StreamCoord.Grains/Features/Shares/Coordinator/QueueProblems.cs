@@ -14,7 +14,6 @@ internal static class QueueProblems
     // A loss is listed this long, unless its cause is removed.
     private const long ListedMs = TimeSpan.MillisecondsPerDay;
 
-    private static readonly ProblemKind Dropping = new("queue-drops-jobs", SubjectKinds.Queue, "Jobs that fail are lost.", true);
     private static readonly ProblemKind Losing = new("queue-lost-jobs", SubjectKinds.Queue, "They were never processed.", true);
     private static readonly ProblemKind Undated = new(
         "queue-holds-jobs-back",
@@ -57,14 +56,6 @@ internal static class QueueProblems
         ClockReading now
     )
     {
-        if (settings.DeadLetterTopic is null && heads.Any(head => IsRecent(head.DroppedMs, now)))
-        {
-            yield return Dropping.Of(
-                group,
-                $"Queue '{group}' has no dead letter topic, and has dropped {Count(heads.Sum(head => head.Dropped))} of '{topic}'.",
-                ForeignText.Command("queues create", group, $"--topic {topic} --adopt")
-            );
-        }
         if (heads.Any(head => IsRecent(head.DeletedMs, now)))
         {
             string? queue = ShareIds.QueueOf(group);

@@ -78,9 +78,14 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
         {
             return;
         }
-        if (term.Settings.DeadLetterTopic is not { } topic)
+        if (term.Settings is { DeadLetterTopic: null, DropsFailed: true })
         {
             failed.ToList().ForEach(core.Drop);
+            return;
+        }
+        if (term.Settings.DeadLetterTopic is not { } topic)
+        {
+            await services.DeadLetters.ProvideAsync(term.GroupId, term.Partition.Topic);
             return;
         }
         IPartitionGrain target = services.Grains.GetGrain<IPartitionGrain>(

@@ -36,7 +36,15 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
 
     /// <summary>A failed record of the dead letter topic is already there, and writing it again would never end.</summary>
     public ShareSettings Settings =>
-        services.Store.SettingsOf(groupId) is var set && set.DeadLetterTopic == partition.Topic ? set with { DeadLetterTopic = null } : set;
+        services.Store.SettingsOf(groupId) is var set && !set.DropsFailed && (set.DeadLetterTopic ?? DefaultLetters) == partition.Topic
+            ? set with
+            {
+                DeadLetterTopic = null,
+                DropsFailed = true,
+            }
+            : set;
+
+    private string DefaultLetters => field ??= services.DeadLetters.DefaultOf(groupId);
 
     public static ShareException NotLeader(SharePartitionId partition) =>
         new(ErrorCode.NotLeaderOrFollower, $"This node does not serve {partition.Named} now. Refresh metadata and retry.");

@@ -68,11 +68,9 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
         where each.Used * 100 >= WarningPercent
         let groupId = each.Queue.GroupId
         let queue = ShareIds.QueueOf(groupId)
-        let deletes = each.Queue.Refusal is null
         let message = $"Retention in '{each.Topic}' waits for {(queue is null ? "unfinished jobs" : "dead letters")} of queue "
             + $"'{queue ?? groupId}', and has used {(int)(each.Used * 100)}% of {ShareConfigs.RetainedBytesMax}."
-            + (deletes ? $" To keep them all and refuse producers instead, set {ShareConfigs.Overflow}=refuse on '{groupId}'." : "")
-        select (deletes ? Holding : Filling).Of(queue ?? groupId, message, Inspect(groupId)) with
+        select (each.Queue.Refusal is null ? Holding : Filling).Of(queue ?? groupId, message, Inspect(groupId)) with
         {
             Topic = each.Topic,
         };
