@@ -1,5 +1,7 @@
 using System.Globalization;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -15,7 +17,7 @@ namespace StreamCoord.Grains.InternalLogs;
 /// </summary>
 /// <remarks>
 /// The cluster's first node creates them. A joining node adds itself to <c>__znodes</c> and to every partition with fewer than
-/// <see cref="ReplicaRoles.InternalFactor"/> replicas.
+/// <see cref="ReplicaRoles.InternalFactor"/> replicas. The first node of a quorum adds the other voters at once.
 /// </remarks>
 internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
 {
@@ -25,6 +27,7 @@ internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
     private readonly ILeadershipTable _leadership;
     private readonly LeadershipCache _rows;
     private readonly ReplicaId _self;
+    private readonly QuorumClusterStore? _quorum;
     private readonly InternalTopicDefinition[] _definitions;
     private readonly Lock _lock = new();
 
@@ -37,10 +40,11 @@ internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
         LeadershipCache rows,
         ClusterIdentity identity,
         ZNodeOptions options,
-        IEnumerable<InternalTopicDefinition> definitions
+        IEnumerable<InternalTopicDefinition> definitions,
+        IClusterStore? store = null
     )
     {
-        _definitions = [.. definitions];
+        (_definitions, _quorum) = ([.. definitions], store as QuorumClusterStore);
         (_leadership, _rows, _self) = (leadership, rows, identity.Replica);
         _present = [(TreeTopic(options), 1)];
     }
@@ -139,14 +143,26 @@ internal sealed class InternalTopics : ILifecycleParticipant<ISiloLifecycle>
     /// <summary>Adds this node to a row that needs it, and returns the resulting row.</summary>
     public async Task<LeadershipRow> JoinAsync(LeadershipRow row)
     {
-        while (
-            !row.Replicas.Contains(_self.Node) && (row.TopicId == TreePartition.TopicId || row.Replicas.Count < _rows.Roles.InternalFactor)
-        )
+        while (FindMissing(row) is [_, ..] missing)
         {
-            Assignment joined = row.Assignment with { Replicas = [.. row.Replicas, _self.Node] };
+            Assignment joined = row.Assignment with { Replicas = [.. row.Replicas, .. missing] };
             row = await _leadership.AssignAsync(row.TopicId, row.Partition, row.InSync.Version, joined) ?? row;
         }
         return row;
+    }
+
+    // The silos of a new cluster start at different times. If each only added itself, the first would acknowledge writes alone until the
+    // others arrive, and the loss of its disk would lose them. With all voters assigned, a write waits for a second replica.
+    private NodeId[] FindMissing(LeadershipRow row)
+    {
+        IEnumerable<NodeId> voters = row.Replicas.Count == 1 ? _quorum?.Voters ?? [] : [];
+        return
+        [
+            .. voters
+                .Prepend(_self.Node)
+                .Except(row.Replicas)
+                .Take(row.TopicId == TreePartition.TopicId ? int.MaxValue : _rows.Roles.InternalFactor - row.Replicas.Count),
+        ];
     }
 
     private TopicDescription Describe(InternalTopicDefinition definition, int partitionCount)
