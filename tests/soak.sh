@@ -21,7 +21,7 @@ source tests/lib/jobs.sh
 source tests/lib/report.sh
 source tests/lib/soak-state.sh
 
-readonly released=${STREAMCOORD_UPGRADE_COMMIT:-614b3174}
+readonly released=${STREAMCOORD_UPGRADE_COMMIT:-5e345a00}
 readonly upgrade_test=StreamCoord.Cluster.Tests.UpgradeTests.SilosThatAreReplacedOneByOne_LoseNothing
 readonly planted_bug_test=StreamCoord.Architecture.Tests.PlantedBugTests.Patch_StillApplies
 

@@ -146,9 +146,6 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Finds the readers for which a partition's retention and compaction wait. Must not fail.</summary>
     public Func<TopicId, int, Task<RecordHolds>>? FindHolds { get; init; }
 
-    /// <summary>Whether a topic without a key index refuses a condition, instead of ignoring it. Must not block.</summary>
-    public Func<bool>? RefusesUncheckedConditions { get; init; }
-
     /// <summary>Where tiered topics keep their older records, or null.</summary>
     public Tier? Tier { get; init; }
 
@@ -251,7 +248,6 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
             Activity = new LogActivity(topicId, _active),
             RemotePart =
                 Tier is { } tier && IsInternal?.Invoke(topicId) != true ? new(() => new RemoteLog(tier, new(topicId, partition))) : null,
-            RefusesUncheckedConditions = RefusesUncheckedConditions,
             FindHolds = FindHolds is { } find && IsInternal?.Invoke(topicId) != true ? () => find(topicId, partition) : null,
             RequiresEpoch = IsInternal?.Invoke(topicId) == true,
             FindName = () => FindTopicName?.Invoke(topicId) is { } topic ? $"{topic}-{partition}" : null,

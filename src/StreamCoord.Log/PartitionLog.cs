@@ -287,9 +287,6 @@ public sealed partial class PartitionLog
     /// <summary>Set while a reader has reached its limit, and wants producers refused rather than its records deleted.</summary>
     public HoldRefusal? Refusal => Held.Refusal;
 
-    /// <summary>True once a client's condition was not checked, although the topic does not say that it ignores them.</summary>
-    public bool HasIgnoredCondition { get; private set; }
-
     /// <summary>A mirrored log has no retention of its own, except below this offset. Only the leader's mirror sets it.</summary>
     public Offset ExpiresBelow
     {
@@ -780,9 +777,6 @@ public sealed partial class PartitionLog
     /// <inheritdoc cref="LogManager.FindHolds"/>
     internal Func<Task<RecordHolds>>? FindHolds { get; init; }
 
-    /// <inheritdoc cref="LogManager.RefusesUncheckedConditions"/>
-    internal Func<bool>? RefusesUncheckedConditions { get; init; }
-
     internal HeldBytes Held { get; } = new();
 
     /// <summary>Identifies the log in messages.</summary>
@@ -1135,22 +1129,7 @@ public sealed partial class PartitionLog
     private Task<AppendReply> EnqueueAsync(Memory<byte> bytes, RequiredAcks acks, AppendOrigin origin) =>
         RequiresEpoch && origin.OnlyEpoch is null
             ? Task.FromResult(AppendReply.Refused(ErrorCode.InvalidTopicException, "Only its own service can write to an internal topic."))
-            : EnqueueAsync(CheckUncheckedCondition(BatchAdmission.Admit(bytes, acks, Config, DecompressedBytesMax, _context.Now, origin)));
-
-    private (PendingAppend?, AppendReply?) CheckUncheckedCondition((PendingAppend? Append, AppendReply?) admitted)
-    {
-        if (admitted.Append?.UncheckedCondition is not { } index)
-        {
-            return admitted;
-        }
-        if (RefusesUncheckedConditions?.Invoke() == true)
-        {
-            string message = $"Record {index} of the batch has a condition, but the topic has no key index. {LogConfig.ConditionRemedy}";
-            return (null, AppendReply.Refused(ErrorCode.InvalidRecord, message) with { InvalidRecordIndex = index });
-        }
-        HasIgnoredCondition = true;
-        return admitted;
-    }
+            : EnqueueAsync(BatchAdmission.Admit(bytes, acks, Config, DecompressedBytesMax, _context.Now, origin));
 
     private Task<AppendReply> EnqueueAsync((PendingAppend?, AppendReply?) admitted)
     {

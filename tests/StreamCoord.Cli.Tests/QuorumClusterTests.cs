@@ -72,23 +72,21 @@ public sealed class QuorumClusterTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task OneCommand_FinishesGrowingToThree_AndOneShrinksToTwo()
+    public async Task ASilo_GrowsToThreeByItself_AndOneCommandShrinksToTwo()
     {
         _cluster.Settings.Remove("Cluster:Nodes");
         await _cluster.StartAsync(1);
         await RunAsync("topics create orders --partitions 3", 1);
+        await RunAsync("topics create scratch --replication-factor 1", 1);
         await Poll.UntilAsync(() => TryWriteAsync(1));
         await _cluster.StopAsync(1);
         _cluster.Settings["Cluster:Nodes"] = _cluster.Nodes;
         await _cluster.StartAsync(1, 2, 3);
-        await _cluster.AwaitHealthyAsync(2);
-        await AwaitStatusAsync("1 topic has a single replica; healing and balancing are off; writes wait");
-        Assert.Contains("streamcoord cluster grow", (await _cluster.RunAsync(2, "problems")).Out);
-
-        Assert.Contains("is majority, and the balancing mode continuous", await RunUnderLoadAsync("cluster grow"));
 
         await AwaitPartitionsAsync(all => all.DistinctBy(each => each.Leader).Count() == 3 && all.All(each => each.LaggingMax == 1));
-        await Poll.ForAsync(() => _cluster.RunAsync(2, "problems"), listed => !listed.Out.Contains("cluster grow"));
+        Assert.Contains("ReplicationFactor: 1", await RunAsync("topics describe scratch"), StringComparison.Ordinal);
+        await RunAsync("topics delete scratch");
+        await RunUnderLoadAsync("cluster grow");
 
         await AssertRefusedAsync("cluster remove 3", "3 of orders, ");
         Assert.Contains("Nothing was changed", (await Tool.AnswerAsync(_cluster.Server(2).HttpAddress, "cluster remove 3", 'n')).Error);
@@ -129,7 +127,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
             await AssertIntactAsync();
             Assert.Equal(store == "quorum", (await _cluster.RunAsync(2, "cluster add 1")).Code == ExitCodes.Done);
             IBrokerSettings settings = _cluster.Server(2).Services.GetRequiredService<IBrokerSettings>();
-            await Poll.UntilAsync(() => settings.IsStored(null, TopicConfigs.MinInsyncReplicas) == (store == "postgresql"));
+            Assert.Equal("2", settings.Current.Find(TopicConfigs.MinInsyncReplicas).First().Value);
             await _cluster.StopAsync(1, 2, 3);
         }
 

@@ -137,9 +137,9 @@ public static class TopicConfigs
         Words(
             CommitRule,
             TopicConfigType.Word,
-            CommitRules.InSync,
+            CommitRules.Majority,
             [CommitRules.InSync, CommitRules.Majority],
-            "Whether acks=all waits for every in-sync replica, or for a majority. New clusters default to 'majority'."
+            "Whether acks=all waits for every in-sync replica, or for a majority."
         ),
         new(DeletesFinished, TopicConfigType.Boolean, "false", 0, 0, [], "Whether records are deleted once all queues have finished them."),
         new(FencePath, TopicConfigType.Word, "", 0, 0, [], "If set, only the holder of this lock may produce."),
@@ -174,7 +174,7 @@ public static class TopicConfigs
             "The partitions of an append table. With auto, a new table has days, and an existing one keeps its own."
         ),
         Long(TableRetentionMs, -1, -1, Unlimited, "How long an append table keeps its rows; -1 for no limit."),
-        Long(UndoMs, 0, 0, 365 * TimeSpan.MillisecondsPerDay, "How long a deleted topic can return. New clusters default to 24 hours."),
+        Long(UndoMs, TimeSpan.MillisecondsPerDay, 0, 365 * TimeSpan.MillisecondsPerDay, "How long a deleted topic can return."),
         new(ZNodesPath, TopicConfigType.Word, "", 0, 0, [], "If set, the topic is a read-only change feed of this subtree."),
         Never(UncleanLeaderElectionEnable, "An out-of-sync replica never leads automatically."),
     ]);

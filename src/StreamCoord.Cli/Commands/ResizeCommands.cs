@@ -1,8 +1,6 @@
 using System.CommandLine;
-using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -10,12 +8,15 @@ namespace StreamCoord.Cli.Commands;
 internal static class ResizeCommands
 {
     private const int SuccessorPollsMax = 7;
-    private const short GrownFactor = 3;
 
     private static readonly TimeSpan PollInterval = TimeSpan.FromMilliseconds(500);
     private static readonly Argument<int> Node = new("node") { Description = "The node id." };
     private static readonly Argument<int> Successor = new("new") { Description = "The id of the running node that replaces it." };
-    private static readonly Argument<short> Factor = new("factor") { Description = "The minimum number of replicas." };
+    private static readonly Argument<short> Factor = new("factor")
+    {
+        Description = "The minimum number of replicas.",
+        DefaultValueFactory = _ => 3,
+    };
     private static readonly Option<bool> LowerReplication = new("--lower-replication")
     {
         Description = "Drop the replicas that no other silo can take, without asking.",
@@ -29,8 +30,14 @@ internal static class ResizeCommands
                 RemoveAsync
             ),
             (new Command("replace", "Give a silo's vote to another silo, and remove it.") { Node, Successor }, ReplaceAsync),
-            (new Command("replicate", "Add replicas to all topics that have fewer, and wait for them.") { Factor }, ReplicateAsync),
-            (new Command("grow", "Finish growing from one silo: three replicas, majority commit, healing and balancing."), GrowAsync),
+            (
+                new Command("replicate", "Add replicas to all topics that have fewer, and wait for them.")
+                {
+                    Arguments = { Factor },
+                    Aliases = { "grow" },
+                },
+                ReplicateAsync
+            ),
         ];
 
     private static async Task<int> AddAsync(Invocation call)
@@ -119,7 +126,7 @@ internal static class ResizeCommands
         {
             const string Effect =
                 "Partitions that no other silo can take lose a replica, so one more failure can stop their writes. "
-                + "New topics may need a lower default.replication.factor. After you add a silo, run 'streamcoord cluster grow'.";
+                + "After you add a silo, 'streamcoord cluster replicate 3' gives every topic its replicas again.";
             if (call.Value(LowerReplication))
             {
                 await call.Terminal.Error.WriteLineAsync(Effect);
@@ -132,43 +139,10 @@ internal static class ResizeCommands
         }
     }
 
-    // The settings come last, because the problem that names this command is listed until they are made.
-    private static async Task<int> GrowAsync(Invocation call)
-    {
-        await RaiseFactorAsync(call, GrownFactor);
-        string? rule = (await call.FindAsync(v3 => v3.BrokerDefaults().Describe(TopicConfigs.CommitRule)))?.Value;
-        if (rule is null)
-        {
-            rule = CommitRules.Majority;
-            await call.SendAsync(
-                v3 => v3.BrokerDefaults().Set(TopicConfigs.CommitRule),
-                ApiClient.Json(new JsonObject { ["value"] = rule })
-            );
-        }
-        BalanceSummary balance = await call.SendAsync(BalanceApi.Status());
-        if (balance.Mode == "off")
-        {
-            balance = await call.SendAsync(BalanceApi.Configure(mode: "continuous"));
-        }
-        call.Print(
-            new
-            {
-                Factor = GrownFactor,
-                CommitRule = rule,
-                BalanceMode = balance.Mode,
-            },
-            $"Every topic has at least {GrownFactor} replicas. The commit rule is {rule}, and the balancing mode {balance.Mode}."
-        );
-        return ExitCodes.Done;
-    }
-
-    private static Task RaiseFactorAsync(Invocation call, short factor) =>
-        ReassignAsync(call, TopicApi.Replicate(factor), progress => progress.PartitionsLeft);
-
     private static async Task<int> ReplicateAsync(Invocation call)
     {
         short factor = call.Value(Factor);
-        await RaiseFactorAsync(call, factor);
+        await ReassignAsync(call, TopicApi.Replicate(factor), progress => progress.PartitionsLeft);
         call.Print(new { factor }, $"Every topic has at least {Counted.Of(factor, "replica")}.");
         return ExitCodes.Done;
     }

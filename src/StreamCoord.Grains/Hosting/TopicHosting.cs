@@ -76,7 +76,7 @@ public static class TopicHosting
         silo.Services.AddSingleton<DeletedTopicStore>().AddSingleton<DeletedTopicCache>().AddSingleton<DeletionSteps>();
         silo.Services.AddSingleton<TopicRemoval>().AddSingleton<TopicReturn>();
         silo.Services.AddSingleton<ReplicaMoves>();
-        silo.Services.AddSingleton<PinnedPartitions>();
+        silo.Services.AddSingleton<PinnedPartitions>().AddSingleton<FactorOrigins>();
         foreach (IFeature feature in BrokerFeatures.All)
         {
             feature.AddToEveryHost(silo.Services);

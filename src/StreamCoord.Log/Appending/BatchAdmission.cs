@@ -113,15 +113,19 @@ internal static class BatchAdmission
             }
             totalBytes += admitted.Bytes.Length;
         }
-        (PendingAppend? append, AppendReply? refusal) =
-            batches.Length == 0
-                ? Refuse(ErrorCode.InvalidRecord, "The request contains no batch.")
-                : Complete(batches, totalBytes, acks, config, now.NowMs, origin);
-        if (config.ExpectsNoConditions && origin is { IsFromCoordinator: false, Conditions: not ConditionHandling.Ignored })
+        if (
+            conditionIndex is not null
+            && config.ExpectsNoConditions
+            && origin is { IsFromCoordinator: false, Conditions: not ConditionHandling.Ignored }
+        )
         {
-            append?.UncheckedCondition = conditionIndex;
+            string message =
+                $"Record {conditionIndex} of the batch has a condition, but the topic has no key index. {LogConfig.ConditionRemedy}";
+            return (null, AppendReply.Refused(ErrorCode.InvalidRecord, message) with { InvalidRecordIndex = conditionIndex });
         }
-        return (append, refusal);
+        return batches.Length == 0
+            ? Refuse(ErrorCode.InvalidRecord, "The request contains no batch.")
+            : Complete(batches, totalBytes, acks, config, now.NowMs, origin);
     }
 
     private static (PendingAppend?, AppendReply?) Complete(

@@ -70,9 +70,6 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
     /// <summary>The conditions of its records, or null.</summary>
     public IReadOnlyList<RecordCondition>? Conditions { get; set; }
 
-    /// <summary>The index in its batch of a record whose condition the topic cannot check, or null.</summary>
-    public int? UncheckedCondition { get; set; }
-
     /// <summary>Set if conditions did not hold. It is then not written, and refused where it would be acknowledged.</summary>
     public IReadOnlyList<AppendConflict>? Conflicts { get; set; }
 

@@ -96,14 +96,17 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
     }
 
     [Fact, RunsIn(TestTier.Soak)]
-    public async Task InAnOlderCluster_ADeletionLeavesATransactionOpen_AndItsPlanWarns()
+    public async Task ADirectoryWithoutTheMarkersOfANewCluster_HasUndoAndTheGuards()
     {
         using var data = new TemporaryDirectory();
         await using (Site first = await TableSite.StartAsync(data.Path))
         {
             await first.RunAsync("topics create input -c streamcoord.undo.ms=86400000");
             ICoordination tree = first.Server.Services.GetRequiredService<ICoordination>();
-            Assert.True((await tree.RequestAsync(ZNodeCaller.Service, new DeleteOperation("/streamcoord/guarded-from-start", -1))).IsOk);
+            foreach (string marker in (string[])["/streamcoord/guarded-from-start", "/streamcoord/undo-from-start"])
+            {
+                Assert.True((await tree.RequestAsync(ZNodeCaller.Service, new DeleteOperation(marker, -1))).IsOk);
+            }
         }
         await using Site site = await TableSite.StartAsync(data.Path);
         await using Producer producer = site.Server.Client.CreateProducer(new() { TransactionalId = "app" });
@@ -113,8 +116,8 @@ public sealed class TopicUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
 
         await site.RunAsync("topics delete input");
 
-        Assert.Contains("was still open", await site.UndoAsync("input", "--dry-run"), StringComparison.Ordinal);
-        await transaction.CommitAsync(Stop);
+        Assert.DoesNotContain("was still open", await site.UndoAsync("input", "--dry-run"), StringComparison.Ordinal);
+        await Assert.ThrowsAnyAsync<StreamCoordException>(async () => await transaction.CommitAsync(Stop));
     }
 
     [Fact]

@@ -67,11 +67,27 @@ public sealed class BalancePlannerTests
     }
 
     [Fact]
+    public void PartitionsThatLackReplicas_GetThemWhereThereIsRoom_UnlessAUserHasAssignedThem()
+    {
+        SimulatedCluster cluster = new SimulatedCluster()
+            .AddNodes(3)
+            .AddPartitions(4, change: each => each with { Replicas = [new(0)], ReplicasMin = 3 });
+        cluster.Partitions[1] = cluster.Partitions[1] with { ReplicasMin = 0 };
+        cluster.Partitions[2] = cluster.Partitions[2] with { IsFixed = true };
+        cluster.Partitions[3] = cluster.Partitions[3] with { SizeBytes = cluster.Nodes[0].DiskTotalBytes / 100 * 95 };
+
+        MovePlan plan = cluster.Balance();
+
+        Assert.Equal([3, 1, 1, 1], cluster.Partitions.Select(each => each.Replicas.Count));
+        Assert.Contains(plan.Unmet, goal => goal.StartsWith("Partitions lack replicas", StringComparison.Ordinal));
+    }
+
+    [Fact]
     public void InternalPartitions_GetFiveReplicasOnRequest_AndAtMostTwoInEachOfThreeRacks()
     {
-        SimulatedCluster cluster = new SimulatedCluster { InternalFactor = 5 }
+        SimulatedCluster cluster = new SimulatedCluster()
             .AddNodes(3)
-            .AddPartitions(50, change: each => each with { Kind = PartitionKind.Internal })
+            .AddPartitions(50, change: each => each with { Kind = PartitionKind.Internal, ReplicasMin = 5 })
             .AddPartitions(1)
             .AddNodes(6, racks: 3);
 

@@ -9,8 +9,6 @@ internal sealed class SimulatedCluster
 
     public static readonly TopicId Topic = TopicId.NewId();
 
-    public int InternalFactor { get; init; }
-
     public List<NodeLoad> Nodes { get; } = [];
 
     public List<PartitionLoad> Partitions { get; } = [];
@@ -60,11 +58,7 @@ internal sealed class SimulatedCluster
 
     public long[] UsedBytes => SumByNode((partition, _) => partition.SizeBytes);
 
-    public ClusterLoad Load =>
-        new([.. Nodes.Zip(UsedBytes, (node, used) => node with { DiskUsedBytes = used })], [.. Partitions])
-        {
-            InternalFactor = InternalFactor,
-        };
+    public ClusterLoad Load => new([.. Nodes.Zip(UsedBytes, (node, used) => node with { DiskUsedBytes = used })], [.. Partitions]);
 
     public int RacksOf(IEnumerable<NodeId> replicas) => replicas.DistinctBy(node => Nodes[node.Value].Rack).Count();
 

@@ -58,7 +58,7 @@ public sealed class KeyReadsTests
     }
 
     [Fact]
-    public async Task AConditionThatCannotBeChecked_IsRefusedInANewCluster_AndListedInAnOlderOne()
+    public async Task AConditionThatCannotBeChecked_IsRefused_UnlessItIsInADeadLetter()
     {
         await using TreeSilo silo = await StartAsync(new MarkerGate(), hasIndex: null);
         IPartitionGrain partition = silo.Grains.GetGrain<IPartitionGrain>(Partition.ToString());
@@ -67,14 +67,6 @@ public sealed class KeyReadsTests
         AppendReply refused = await AppendAsync(condition);
         Assert.Equal((ErrorCode.InvalidRecord, 1), (refused.Error, refused.InvalidRecordIndex));
         Assert.Null((await AppendAsync(condition, new($"{QueueHeaders.DeadLetter}topic", "origin"u8.ToArray()))).Message);
-        Assert.Empty(Problems());
-
-        silo.Services.GetRequiredService<BrokerSettingsInForce>().IsGuardedFromStart = false;
-        Assert.Null((await AppendAsync(condition)).Message);
-        Assert.Equal(["conditions-ignored"], Problems());
-
-        IEnumerable<string> Problems() =>
-            silo.Services.GetServices<IProblemSource>().OfType<KeyIndexProblems>().Single().Problems.Select(problem => problem.Kind.Name);
 
         async Task<AppendReply> AppendAsync(params RecordHeader[] headers)
         {

@@ -51,17 +51,13 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClu
     /// <summary>Creates the cluster id znode, which marks the tree as initialized and the topic migration as finished.</summary>
     public async Task CompleteAsync()
     {
-        // A tree that already has topics was migrated from an older cluster.
-        bool isNew = await tree.ListAsync(TopicPaths.Topics) is [];
-        if (isNew)
+        // Silos of the previous release turn these features on only where the znodes exist. This version does not read them.
+        await CreateAsync("/streamcoord/undo-from-start", []);
+        await CreateAsync("/streamcoord/guarded-from-start", []);
+        if (store.IsShared)
         {
-            await CreateAsync(BrokerPaths.UndoFromStart, []);
-            await CreateAsync(BrokerPaths.GuardedFromStart, []);
-        }
-        if (isNew && store.IsShared)
-        {
-            await CreateAsync(BrokerPaths.BalancedFromStart, Encoding.UTF8.GetBytes(identity.ClusterId));
-            await CreateAsync(BrokerPaths.MajorityFromStart, []);
+            await CreateAsync("/streamcoord/balanced-from-start", Encoding.UTF8.GetBytes(identity.ClusterId));
+            await CreateAsync("/streamcoord/majority-from-start", []);
             Require(await tree.RequestAsync(ZNodeCaller.Service, CapabilityStore.RecordCommon(capabilities)));
         }
         await CreateAsync(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId));

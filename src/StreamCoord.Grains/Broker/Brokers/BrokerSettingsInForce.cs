@@ -35,6 +35,15 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
     /// <summary>The default replication factor for new topics.</summary>
     public short ReplicationFactor => (short)(Number(BrokerConfigTable.DefaultReplicationFactor) ?? options.DefaultReplicationFactor);
 
+    /// <summary>
+    /// The replication factor of a new topic that names none. A factor that an operator has set is a demand. The built-in one is lowered
+    /// while the cluster is too small for it, and the balancer adds the missing replicas when silos join.
+    /// </summary>
+    public short ReplicationFactorAmong(int nodeCount) =>
+        options.HasBuiltInFactor && Find(BrokerConfigTable.DefaultReplicationFactor) is null
+            ? (short)Math.Clamp(nodeCount, 1, ReplicationFactor)
+            : ReplicationFactor;
+
     /// <summary>Whether a topic is created on first use.</summary>
     public bool AutoCreate => Find(BrokerConfigTable.AutoCreateTopics) is { } value ? bool.Parse(value) : options.AutoCreate;
 
@@ -42,36 +51,17 @@ internal sealed class BrokerSettingsInForce(TopicOptions options)
     public bool DeletesTopics => Find(BrokerConfigTable.DeleteTopics) is not { } value || bool.Parse(value);
 
     /// <summary>Whether topics commit on a majority unless they say otherwise; null until the tree has been read.</summary>
-    public bool? CommitsOnMajority => Loaded.IsCompleted ? Find(TopicConfigs.CommitRule) == CommitRules.Majority : null;
-
-    /// <summary>Whether <see cref="BrokerPaths.GuardedFromStart"/> exists. Set before <see cref="Loaded"/> completes.</summary>
-    public bool IsGuardedFromStart { get; set; }
+    public bool? CommitsOnMajority => Loaded.IsCompleted ? Find(TopicConfigs.CommitRule) != CommitRules.InSync : null;
 
     /// <summary>Applies the dynamic configs. For one caller at a time.</summary>
     /// <param name="own">Those of this broker.</param>
     /// <param name="shared">Those of the cluster.</param>
-    /// <param name="isMajorityFromStart">Whether <see cref="BrokerPaths.MajorityFromStart"/> exists; null until all are read.</param>
+    /// <param name="isRead">False while only a part of them has been read.</param>
     /// <param name="isIncomplete">Whether some are not understood.</param>
-    /// <param name="isUndoFromStart">Whether <see cref="BrokerPaths.UndoFromStart"/> exists.</param>
-    public void Set(
-        IReadOnlyDictionary<string, string> own,
-        IReadOnlyDictionary<string, string> shared,
-        bool? isMajorityFromStart = null,
-        bool isIncomplete = false,
-        bool isUndoFromStart = false
-    )
+    public void Set(IReadOnlyDictionary<string, string> own, IReadOnlyDictionary<string, string> shared, bool isRead, bool isIncomplete)
     {
-        Dictionary<string, string> defaults = new(options.Defaults);
-        if (isMajorityFromStart == true)
-        {
-            defaults.TryAdd(TopicConfigs.CommitRule, CommitRules.Majority);
-        }
-        if (isUndoFromStart)
-        {
-            defaults.TryAdd(TopicConfigs.UndoMs, $"{TimeSpan.MillisecondsPerDay}");
-        }
-        _snapshot = new(new BrokerSettings(own, shared, defaults), IsComplete: isMajorityFromStart is not null && !isIncomplete);
-        if (isMajorityFromStart is not null)
+        _snapshot = new(new BrokerSettings(own, shared, options.Defaults), IsComplete: isRead && !isIncomplete);
+        if (isRead)
         {
             _loaded.TrySetResult();
         }

@@ -42,9 +42,8 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     private readonly CapabilityGate _capabilities;
     private readonly WorkQueue<string> _loading;
 
-    // Null until the configs of this broker and of the cluster have been read once. Set before a refresh, which then applies it.
-    private bool? _isMajorityFromStart;
-    private bool _isUndoFromStart;
+    // False until the configs of this broker and of the cluster have been read once. Set before a refresh, which then applies it.
+    private volatile bool _isRead;
 
     public BrokerSettingsStore(
         BrokerSettingsInForce inForce,
@@ -59,7 +58,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     )
     {
         (_events, _capabilities) = (events, capabilities);
-        _loading = new WorkQueue<string>(path => LoadAsync(parts.Tree, path), parts.Time, logger);
+        _loading = new WorkQueue<string>(_ => LoadAsync(), parts.Time, logger);
         (_inForce, _self) = (inForce, identity.NodeId.ToString());
         OfLogs = Describe(topics, new TopicOptions(), logs.Value, new LogOptions());
         _folder = new ConfigFolder(Root, AclEntry.ReadOnly, CheckStored, parts, logger) { KeepsLastValid = true };
@@ -115,7 +114,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
             StartupStage.Services,
             _ =>
             {
-                _loading.Add(BrokerPaths.MajorityFromStart);
+                _loading.Add(Root);
                 return Task.CompletedTask;
             },
             _ =>
@@ -258,17 +257,13 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
             : null;
 
     // A restarted silo must not change its partitions' commit rule because it has read only a part of what decides it.
-    private async Task LoadAsync(ServiceTree tree, string markerPath)
+    private async Task LoadAsync()
     {
         await _folder.RefreshAsync(_self);
         await _folder.RefreshAsync(All);
         await _folder.RefreshAsync(Rule);
         await _folder.RefreshAsync(Deletion);
-        _isUndoFromStart = (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(BrokerPaths.UndoFromStart))).IsOk;
-        _inForce.IsGuardedFromStart = (
-            await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(BrokerPaths.GuardedFromStart))
-        ).IsOk;
-        _isMajorityFromStart = (await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(markerPath))).IsOk;
+        _isRead = true;
         await _folder.RefreshAsync(All);
     }
 
@@ -284,9 +279,8 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
             _inForce.Set(
                 _folder.Find(_self),
                 shared,
-                _isMajorityFromStart,
-                isIncomplete: _folder.FindStored(_self).IsIncomplete || _folder.FindStored(All).IsIncomplete,
-                _isUndoFromStart
+                _isRead,
+                isIncomplete: _folder.FindStored(_self).IsIncomplete || _folder.FindStored(All).IsIncomplete
             );
         }
     }

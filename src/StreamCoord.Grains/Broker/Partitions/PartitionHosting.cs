@@ -53,7 +53,6 @@ public static class PartitionHosting
                 RecordHolds.Combine(
                     await Task.WhenAll(provider.GetServices<IRecordHolders>().Select(each => each.FindAsync(topicId, partition)))
                 ),
-            RefusesUncheckedConditions = () => provider.GetService<BrokerSettingsInForce>()?.IsGuardedFromStart == true,
             Tier = provider.GetService<Tier>(),
             IsInternal = topicId => provider.GetRequiredService<InternalTopics>().Find(topicId) is not null,
         });

@@ -515,7 +515,7 @@ internal sealed partial class TopicGrain(
     private async Task<TopicReply> CreateAsync(CreateTopicRequest request, bool isByMirror = false)
     {
         int partitionCount = request.Assignments?.Count ?? request.PartitionCount ?? settings.Partitions;
-        short replicationFactor = request.ReplicationFactor ?? settings.ReplicationFactor;
+        short replicationFactor = request.ReplicationFactor ?? settings.ReplicationFactorAmong(places.RegisteredNodes.Count);
         if (
             (
                 request.Assignments is { } byHand
@@ -557,7 +557,8 @@ internal sealed partial class TopicGrain(
         {
             return full;
         }
-        ZNodeReply created = await store.CreateAsync(Name, topicId, assignment, configs);
+        bool isChosen = request.ReplicationFactor is not null || request.Assignments is not null;
+        ZNodeReply created = await store.CreateAsync(Name, topicId, assignment, configs, FactorOrigins.Record(topicId, isChosen));
         if (created.Error == ZNodeError.NodeExists)
         {
             await DiscoverAsync();

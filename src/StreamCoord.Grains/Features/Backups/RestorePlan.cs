@@ -27,6 +27,9 @@ internal sealed class RestorePlan(BackupManifest manifest)
     /// <summary>The number of nodes that gives every topic its replication factor; 0 if there is nothing to place.</summary>
     public int NodesNeeded => _topics.Select(topic => topic.ReplicationFactor).DefaultIfEmpty().Max();
 
+    /// <summary>The ids of the topics that it places.</summary>
+    public IEnumerable<TopicId> TopicIds => _topics.Select(topic => new TopicId(topic.TopicId));
+
     /// <summary>
     /// Returns the replicas that partitions have in the last layout. Omits partitions that match no layout: an operator has moved those.
     /// </summary>

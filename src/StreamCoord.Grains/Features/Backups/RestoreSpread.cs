@@ -23,6 +23,7 @@ internal sealed partial class RestoreSpread(
     ILeadershipTable table,
     ReplicaMoves moves,
     InternalTopics internalTopics,
+    FactorOrigins factors,
     TimeProvider time,
     ILogger<RestoreSpread> logger
 ) : BackgroundJob(new JobSchedule(IntervalMs: 1_000) { RunsAtStartup = false }, time, logger)
@@ -32,6 +33,7 @@ internal sealed partial class RestoreSpread(
 
     private readonly ProgressNode<Progress> _node = new(tree, "/streamcoord/restore", identity.ClusterId);
     private long _changedAt = time.GetTimestamp();
+    private bool _areFactorsRecorded;
 
     private enum Stage
     {
@@ -60,6 +62,7 @@ internal sealed partial class RestoreSpread(
                     [new Member(nodes.Self.Value, null)],
                 ]
             );
+        await (_areFactorsRecorded ? Task.CompletedTask : RecordFactorsAsync());
         Member[] placed = progress.Layouts[^1];
         // A silo's rack is unknown until it has registered.
         Member[] live =
@@ -86,6 +89,17 @@ internal sealed partial class RestoreSpread(
             _changedAt = Time.GetTimestamp();
         }
         return next.Stage;
+    }
+
+    // A backup may not say who chose its replication factors. If no topic had a second replica, it is a standalone silo's, where there was
+    // nothing to choose. This comes before any move, because the balancer would take the moves for an operator's assignments.
+    private async Task RecordFactorsAsync()
+    {
+        foreach (TopicId topicId in plan.TopicIds.Except((await factors.ReadAsync()).Keys))
+        {
+            await factors.RecordAsync(topicId, isChosen: plan.NodesNeeded > 1);
+        }
+        _areFactorsRecorded = true;
     }
 
     private async Task<Progress> ReassignAsync(Progress progress)

@@ -19,6 +19,7 @@ internal sealed partial class BalanceJob(
     BalanceOptions options,
     BalancePolicyStore policies,
     BalanceSurvey survey,
+    UnrecordedTopics unrecorded,
     MoveRunner runner,
     NodeRetirement retirement,
     VoterSpread voters,
@@ -118,6 +119,10 @@ internal sealed partial class BalanceJob(
         {
             int[] active = [.. roster.In(NodeState.Active).Select(node => node.Value)];
             bool balances = policy.Mode == BalanceMode.Continuous || active.Except(progress.Balanced).Any();
+            if (policy.IsWorking && progress.Balanced.Count < 2 && roster is { Alive.Count: > 1, Delay: null })
+            {
+                await unrecorded.AdoptAsync(mayMove: !policy.HasDefaultMode);
+            }
             queue = new MoveQueue(await PlanAsync(policy, roster, balances), roster, policy.Revision, clock.NowMs);
             if (policy.IsWorking && queue.Findings is { Moves.Count: 0, Waiting: null })
             {

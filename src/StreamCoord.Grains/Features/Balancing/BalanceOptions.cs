@@ -8,7 +8,7 @@ internal sealed record BalanceOptions
 {
     public const long DefaultBytesPerSecond = 20_000_000;
 
-    /// <summary>When replicas move, unless the tool has set a mode; Auto is Continuous in new clusters, otherwise Off.</summary>
+    /// <summary>When replicas move, unless the tool has set a mode; Auto is Continuous.</summary>
     [Option("Balance:Mode")]
     public BalanceMode? Mode { get; init; }
 

@@ -1,4 +1,3 @@
-using System.Text;
 using System.Text.Json;
 using System.Text.Json.Serialization;
 using StreamCoord.Brokers;
@@ -32,6 +31,9 @@ internal sealed record BalancePolicy
     [JsonExtensionData]
     public Dictionary<string, JsonElement>? Unknown { get; init; }
 
+    /// <summary>True if no operator has chosen the mode. Not stored.</summary>
+    internal bool HasDefaultMode { get; init; }
+
     /// <summary>True if no operator has chosen the throttle. Not stored.</summary>
     internal bool HasDefaultThrottle { get; init; }
 
@@ -59,15 +61,12 @@ internal sealed class BalancePolicyStore(ServiceTree tree, ClusterIdentity ident
         BalancePolicy stored = await Open().ReadAsync() ?? new BalancePolicy();
         return stored with
         {
-            Mode = stored.Mode ?? options.Mode ?? (await IsNewClusterAsync() ? BalanceMode.Continuous : BalanceMode.Off),
+            Mode = stored.Mode ?? options.Mode ?? BalanceMode.Continuous,
+            HasDefaultMode = (stored.Mode ?? options.Mode) is null,
             BytesPerSecond = stored.BytesPerSecond ?? options.BytesPerSecond,
             HasDefaultThrottle = stored.BytesPerSecond is null && options.BytesPerSecond == BalanceOptions.DefaultBytesPerSecond,
         };
     }
-
-    /// <summary>Whether the mode is off only because the cluster was not created as one, and no operator has chosen a mode.</summary>
-    public async Task<bool> IsOffByDefaultAsync() =>
-        options.Mode is null && !await IsNewClusterAsync() && (await Open().ReadAsync())?.Mode is null;
 
     /// <summary>Applies an idempotent change. Durable on completion.</summary>
     /// <exception cref="TreeRefusedException">The znode could not be written.</exception>
@@ -89,8 +88,4 @@ internal sealed class BalancePolicyStore(ServiceTree tree, ClusterIdentity ident
             }
         }
     }
-
-    private async Task<bool> IsNewClusterAsync() =>
-        await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(BrokerPaths.BalancedFromStart)) is { Data: { } data }
-        && Encoding.UTF8.GetString(data.Span) == identity.ClusterId;
 }

@@ -1,4 +1,5 @@
 using StreamCoord.Brokers;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
@@ -23,10 +24,15 @@ internal sealed class BalanceSurvey(
     TopicStore topics,
     InternalTopics internalTopics,
     PinnedPartitions pins,
+    FactorOrigins factors,
+    BrokerSettingsInForce settings,
     MonotonicClock clock
 )
 {
     private const int ListedMovesMax = 1_000;
+
+    /// <summary>A default above this is meant for new topics only, so raising it copies no existing ones.</summary>
+    private const int GrownFactorMax = 3;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -93,7 +99,7 @@ internal sealed class BalanceSurvey(
                 report?.DiskTotalBytes ?? 0
             );
         string? delay = roster.Delay ?? FindDelay([.. roster.Alive.Except(reports.Keys)], rows.Values);
-        var cluster = new ClusterLoad([.. loads], partitions) { InternalFactor = cache.Roles.InternalFactor };
+        var cluster = new ClusterLoad([.. loads], partitions);
         MovePlan plan = BalancePlanner.Plan(cluster, options.DiskPercentMax, balances && delay is null);
         IEnumerable<OwnedMove> moves =
             from move in plan.Moves
@@ -149,13 +155,14 @@ internal sealed class BalanceSurvey(
             .. roster.Alive.Except(nodes.WithGrain(manifests, NodeLoadGrain.TypeName).Where(node => brokers.Find(node) is not null)),
         ];
         return unready.Length > 0 ? $"Nothing moves while these brokers are starting or run an older version: {string.Join(", ", unready)}."
-            : images.Ready.IsCompletedSuccessfully ? null
+            : images.Ready.IsCompletedSuccessfully && settings.Loaded.IsCompleted ? null
             : "The controller is still loading the topics.";
     }
 
     private async Task<PartitionLoad[]> DescribeAsync(IReadOnlyCollection<LeadershipRow> rows, Dictionary<NodeId, LoadReport> reports)
     {
         HashSet<(TopicId, int)> pinned = await pins.ReadAsync();
+        Dictionary<TopicId, bool> isChosen = await factors.ReadAsync();
         Dictionary<TopicId, (PartitionKind Kind, IReadOnlyList<string> LeaderRacks)> traits = [];
         foreach (TopicId topicId in rows.Select(row => row.TopicId).Distinct())
         {
@@ -186,6 +193,10 @@ internal sealed class BalanceSurvey(
                 select new PartitionLoad(row.TopicId, row.Partition, replicas)
                 {
                     Kind = traits[row.TopicId].Kind,
+                    ReplicasMin =
+                        traits[row.TopicId].Kind == PartitionKind.Internal ? cache.Roles.InternalFactor
+                        : isChosen.GetValueOrDefault(row.TopicId, true) ? 0
+                        : Math.Min((int)settings.ReplicationFactor, GrownFactorMax),
                     LeaderRacks = traits[row.TopicId].LeaderRacks,
                     SizeBytes = row.TopicId == TreePartition.TopicId ? 0 : sizes.GetValueOrDefault(key),
                     Traffic = _traffic.Of(row.TopicId, row.Partition),

@@ -20,13 +20,12 @@ internal sealed class BalancingFeature : IFeature
     {
         services.AddSingleton(setup.OptionsOf<BalanceOptions>());
         services.AddSingleton<BalancePolicyStore>();
-        services.AddSingleton<BalanceSurvey>();
+        services.AddSingleton<BalanceSurvey>().AddSingleton<UnrecordedTopics>();
         services.AddSingleton<MoveRunner>();
         services.AddSingleton<NodeRetirement>();
         services.AddSingleton<VoterSpread>();
         services.AddSingleton<IStopCheck, StopCheck>();
         services.AddSingleton<IBalancer, Balancer>();
         services.AddReportingParticipant<BalanceJob>();
-        services.AddReportingParticipant<GrowthProblems>();
     }
 }

@@ -46,7 +46,7 @@ internal sealed record OwnedMove(Guid TopicId, BalanceMove Move, int? LostBroker
         {
             BalanceGoal.Replication => $"broker {planned.Cause} is lost",
             BalanceGoal.Drain => $"broker {planned.Cause} is drained",
-            BalanceGoal.InternalFactor => "an internal topic has too few replicas",
+            BalanceGoal.Factor => "the partition has too few replicas",
             BalanceGoal.Racks => "replicas share a rack",
             BalanceGoal.LeaderRacks => "the leader is outside its preferred racks",
             BalanceGoal.Disk => $"the disk of broker {planned.Cause} is too full",

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Replicas;
@@ -18,8 +17,7 @@ internal sealed class KeptOffsets(
     CoordinatorLocator coordinators,
     IClusterNodes nodes,
     IGrainFactory grains,
-    ZNodeOptions options,
-    BrokerSettingsInForce settings
+    ZNodeOptions options
 ) : INamedTopicState
 {
     private const string Kind = "offsets";
@@ -101,7 +99,7 @@ internal sealed class KeptOffsets(
     // A later commit would publish the transaction's output without its offsets. Returns true while one of them has not ended.
     private async Task<bool> AbortAsync(HashSet<long> producers)
     {
-        if (producers.Count == 0 || !settings.IsGuardedFromStart)
+        if (producers.Count == 0)
         {
             return false;
         }

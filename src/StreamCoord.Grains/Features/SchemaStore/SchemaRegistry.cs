@@ -1,5 +1,6 @@
 using System.Text.Json;
 using StreamCoord.Events;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
@@ -20,6 +21,7 @@ internal sealed class SchemaRegistry(
     IClusterManifestProvider manifests,
     IGrainFactory grains,
     TopicOptions defaults,
+    BrokerSettingsInForce settings,
     TimeProvider time
 ) : ISchemaRegistry
 {
@@ -73,7 +75,9 @@ internal sealed class SchemaRegistry(
 
     private async Task<TopicId> CreateTopicAsync()
     {
-        short factor = Math.Max(defaults.DefaultReplicationFactor, (short)Math.Min(nodes.Alive.Count, defaults.InternalReplicationFactor));
+        // Like an internal topic, it gets a replica on every silo that it can use, also if the default is lower.
+        short widest = (short)Math.Min(nodes.Alive.Count, defaults.InternalReplicationFactor);
+        short factor = Math.Max(settings.ReplicationFactor, widest);
         var configs = new Dictionary<string, string>
         {
             [TopicConfigs.CleanupPolicy] = "compact",
@@ -83,7 +87,9 @@ internal sealed class SchemaRegistry(
         };
         // The first caller may be at its limit of partitions.
         Origin.Current = new("schema-registry", "unknown", "internal");
-        TopicReply reply = await topic.Topic.Create(new CreateTopicRequest(1, factor, configs, ValidateOnly: false));
+        TopicReply reply = await topic.Topic.Create(
+            new CreateTopicRequest(1, widest > settings.ReplicationFactor ? widest : null, configs, ValidateOnly: false)
+        );
         reply = reply.Error == ErrorCode.TopicAlreadyExists ? await topic.Topic.Describe() : reply;
         topic.Check(reply.Error, reply.Message);
         return reply.Topic!.TopicId;

@@ -1,25 +1,13 @@
 using System.Runtime.CompilerServices;
 using System.Text.Json;
-using StreamCoord.Events;
-using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Jobs;
-using StreamCoord.Problems;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tiering;
 
 /// <summary>Stores the <see cref="KnownDirectories"/> of a cluster in a znode. A standalone silo has none. Thread-safe.</summary>
-internal sealed class SiloDirectories(
-    TierTree tree,
-    ClusterIdentity identity,
-    DirectoryBirth birth,
-    BrokerSettingsInForce settings,
-    TimeProvider time
-) : IProblemSource
+internal sealed class SiloDirectories(TierTree tree, ClusterIdentity identity, DirectoryBirth birth, TimeProvider time)
 {
     private const string Path = "/streamcoord/directories";
-
-    private static readonly ProblemKind Copied = new("cluster-copied", SubjectKinds.Cluster, "It may delete what the original needs.");
 
     // Every silo looks at the directories within a few seconds. One that has not done so by then is down.
     private static readonly TimeSpan DecisionPatience = TimeSpan.FromSeconds(15);
@@ -29,22 +17,6 @@ internal sealed class SiloDirectories(
     private volatile StrongBox<long>? _copiesSeenAt;
     private volatile bool _isCopy;
 
-    public IEnumerable<ClusterProblem> Problems =>
-        _isCopy && !IsGuarded
-            ?
-            [
-                Copied.Of(
-                    "",
-                    "The data directories of all running silos are copies, and they use the original's tier folder and backup target. "
-                        + "If the original is still needed, stop this cluster. If this one replaces it, confirm that.",
-                    "storage take-over"
-                ),
-            ]
-            : [];
-
-    // A cluster that began with an earlier version may be moved to other disks without a take-over.
-    private bool IsGuarded => !settings.Loaded.IsCompleted || settings.IsGuardedFromStart;
-
     /// <summary>Records this silo's directory, and accepts those of other silos if it is an original.</summary>
     public Task RefreshAsync() => ChangeAsync(known => known);
 
@@ -53,7 +25,7 @@ internal sealed class SiloDirectories(
     /// </summary>
     public async Task<bool> IsForeignAsync()
     {
-        while (await ChangeAsync(known => known) && IsGuarded)
+        while (await ChangeAsync(known => known))
         {
             if (_isCopy)
             {

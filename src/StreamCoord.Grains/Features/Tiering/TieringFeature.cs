@@ -20,7 +20,7 @@ internal sealed class TieringFeature : IFeature
         services.AddSingleton(setup.Get<DirectoryBirth>());
         services.AddSingleton<TierTree>().AddSingleton<Tiers>().AddSingleton<ITiers>(provider => provider.GetRequiredService<Tiers>());
         services.AddSingleton<ClaimLedger>().AddSingleton<TierPins>().AddSingleton<TierReplicas>().AddSingleton<UntieringCheck>();
-        services.AddSingleton<SiloDirectories>().AddSingleton<IProblemSource>(provider => provider.GetRequiredService<SiloDirectories>());
+        services.AddSingleton<SiloDirectories>();
         if (setup.Find<TierSetup>() is { } tier)
         {
             services.AddSingleton(tier).AddSingleton<TierFolder>().AddSingleton<TierCatalog>().AddSingleton<TierServices>();

@@ -9,8 +9,8 @@ internal enum BalanceGoal
     /// <summary>A replica is on a drained silo.</summary>
     Drain,
 
-    /// <summary>An internal topic has fewer replicas than it should.</summary>
-    InternalFactor,
+    /// <summary>An internal topic, or one with the default replication factor, has fewer replicas than it should.</summary>
+    Factor,
 
     /// <summary>Replicas share a rack.</summary>
     Racks,

@@ -20,7 +20,7 @@ internal static class BalancePlanner
             safety.Heal();
             if (balances)
             {
-                safety.RaiseInternal(cluster.InternalFactor);
+                safety.RaiseFactors();
                 safety.SpreadOverRacks();
                 safety.PlaceLeaders();
                 safety.RelieveDisks();

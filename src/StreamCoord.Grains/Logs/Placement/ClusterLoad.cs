@@ -33,11 +33,7 @@ internal enum PartitionKind
 }
 
 /// <summary>The input of <see cref="BalancePlanner"/>. Every replica's node is listed. Immutable.</summary>
-internal sealed record ClusterLoad(IReadOnlyList<NodeLoad> Nodes, IReadOnlyList<PartitionLoad> Partitions)
-{
-    /// <summary>The fewest replicas that an internal partition should have.</summary>
-    public int InternalFactor { get; init; }
-}
+internal sealed record ClusterLoad(IReadOnlyList<NodeLoad> Nodes, IReadOnlyList<PartitionLoad> Partitions);
 
 /// <summary>A node. Its rack and disk are unknown while it is down. Immutable.</summary>
 internal sealed record NodeLoad(NodeId Id, NodeState State, string? Rack = null, long DiskUsedBytes = 0, long DiskTotalBytes = 0);
@@ -46,6 +42,9 @@ internal sealed record NodeLoad(NodeId Id, NodeState State, string? Rack = null,
 internal sealed record PartitionLoad(TopicId TopicId, int Partition, IReadOnlyList<NodeId> Replicas)
 {
     public PartitionKind Kind { get; init; }
+
+    /// <summary>The fewest replicas that it should have; 0 if it keeps the number that it has.</summary>
+    public int ReplicasMin { get; init; }
 
     public long SizeBytes { get; init; }
 

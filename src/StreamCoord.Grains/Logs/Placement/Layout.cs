@@ -155,6 +155,8 @@ internal sealed class Layout
 
         public bool MayBalance => load.IsOnline && !load.IsFixed && Array.TrueForAll(replicas, node => node.Index >= 0);
 
+        public bool LacksReplicas => replicas.Length < load.ReplicasMin && MayBalance;
+
         public int RackCount
         {
             get

@@ -29,17 +29,17 @@ internal sealed class SafetyGoals(Layout layout)
         }
     }
 
-    /// <summary>Adds replicas to the internal partitions that have too few, as far as there are nodes.</summary>
-    public void RaiseInternal(int factor)
+    /// <summary>Adds replicas to the partitions that have too few, as far as there are nodes.</summary>
+    public void RaiseFactors()
     {
-        foreach (Layout.Partition partition in layout.Partitions.Where(each => each.Load.Kind == PartitionKind.Internal && each.MayBalance))
+        foreach (Layout.Partition partition in layout.Partitions.Where(each => each.LacksReplicas))
         {
             while (
-                partition.Replicas.Length < factor
+                partition.LacksReplicas
                 && Choose(partition, from: null, to => to.Fits(partition.Load.SizeBytes, layout.HealPercent)) is { } added
             )
             {
-                layout.Add(partition, added, BalanceGoal.InternalFactor);
+                layout.Add(partition, added, BalanceGoal.Factor);
             }
         }
     }

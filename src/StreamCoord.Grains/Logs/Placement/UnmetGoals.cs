@@ -17,6 +17,11 @@ internal static class UnmetGoals
     /// <summary>The other goals.</summary>
     public static IEnumerable<string> OfBalancing(Layout layout)
     {
+        IEnumerable<string> factors = Summarize(layout, partition =>
+            partition.LacksReplicas && !layout.Active.All(partition.Has)
+                ? $"Partitions lack replicas, because other disks would be over {layout.HealPercent}% full. Add space."
+                : null
+        );
         IEnumerable<string> racks = Summarize(layout, partition => layout.RackCount < 2
             || !partition.MayBalance
             // With three racks, none needs to have half of the replicas.
@@ -35,7 +40,7 @@ internal static class UnmetGoals
             where !node.Fits(0, layout.DiskPercentMax)
             select $"The disk of broker {node.Id} is over {layout.DiskPercentMax}% full, and no other broker can take more of its "
                 + "replicas. Add space or a silo, or lower retention.";
-        return [.. racks, .. leaders, .. disks, .. OfEvenness(layout)];
+        return [.. factors, .. racks, .. leaders, .. disks, .. OfEvenness(layout)];
     }
 
     private static IEnumerable<string> OfEvenness(Layout layout)

@@ -15,10 +15,14 @@ public sealed class TopicOptions
     public int DefaultPartitions { get; init; } = 1;
 
     /// <summary>
-    /// The default replication factor, 1 to the number of nodes. Default 1, as Kafka's <c>default.replication.factor</c>.
+    /// The default replication factor, 1 to the number of nodes. Unless it is set, a cluster uses three, or one for each silo while it has
+    /// fewer. Default 1, as Kafka's <c>default.replication.factor</c>.
     /// </summary>
     [Option("Topics:DefaultReplicationFactor", min: 1)]
     public short DefaultReplicationFactor { get; init; } = 1;
+
+    /// <summary>True if no operator has set <see cref="DefaultReplicationFactor"/>.</summary>
+    internal bool HasBuiltInFactor { get; set; }
 
     /// <summary>
     /// The replicas of the znode tree and the other internal topics; five survive two failures. Default 3, as Kafka's

@@ -139,7 +139,6 @@ internal static class SiloApplication
         builder.Services.AddSingleton<IProblemSource>(provider => ActivatorUtilities.CreateInstance<AccessGaps>(provider, options, setup));
         builder.Services.AddSingleton<ISiloSecurity>(provider => provider.GetRequiredService<OpenPorts>());
         builder.Services.AddSingleton<IConnectionListenerFactory, LimitedListener.Factory>();
-        MovedDefaults.Register(builder.Services, options);
         setup.Configure(builder);
 
         WebApplication application = builder.Build();

@@ -161,13 +161,23 @@ internal sealed class SiloOptionsSet
 
     private static TopicOptions ReadTopics(SettingsReader settings, ClusterSettings cluster)
     {
-        short factor = (short)Math.Clamp(cluster.InitialVoters, 1, 3);
         Dictionary<string, string> configs = ReadTopicDefaults(settings);
-        if (factor == 3)
+        TopicOptions options = settings.Bind(
+            new TopicOptions { DefaultReplicationFactor = (short)(cluster.IsStandalone ? 1 : 3), Defaults = configs }
+        );
+        options.HasBuiltInFactor = settings.Given.GetValueOrDefault("Topics:DefaultReplicationFactor") is null or "";
+        // A database does not say how many silos there will be, so there the replication factor stands for that.
+        if (
+            (
+                cluster.UsesQuorum ? cluster.InitialVoters
+                : cluster.IsStandalone ? 1
+                : options.DefaultReplicationFactor
+            ) >= 3
+        )
         {
             configs.TryAdd(TopicConfigs.MinInsyncReplicas, "2");
         }
-        return settings.Bind(new TopicOptions { DefaultReplicationFactor = factor, Defaults = configs });
+        return options;
     }
 
     private static Dictionary<string, string> ReadTopicDefaults(SettingsReader settings)

@@ -1,6 +1,5 @@
 using StreamCoord.Clocks;
 using StreamCoord.Events;
-using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
@@ -19,18 +18,18 @@ internal sealed class TopicRemoval(
     CapabilityGate capabilities,
     TopicPlaces places,
     PinnedPartitions pins,
+    FactorOrigins factors,
     IEnumerable<ITopicRule> rules,
     IGrainFactory grains,
-    BrokerSettingsInForce settings,
     TimeProvider time,
     IUndoPeriod? period = null,
     PermanentDeletions? permanent = null,
     IEventLog? events = null
 )
 {
-    /// <summary>Refuses a deletion that could not be undone although the settings ask for that. Older clusters only report it.</summary>
+    /// <summary>Refuses a deletion that could not be undone although the settings ask for that.</summary>
     public async Task<TopicReply?> CheckAsync(TopicDescription topic) =>
-        period is not null && await period.FindObstacleAsync(topic.TopicId, topic.Configs) is { } obstacle && settings.IsGuardedFromStart
+        period is not null && await period.FindObstacleAsync(topic.TopicId, topic.Configs) is { } obstacle
             ? TopicReply.Refused(
                 ErrorCode.PolicyViolation,
                 $"Topic '{topic.Name}' was not deleted: that could not be undone, because {obstacle}. To delete it permanently, first run "
@@ -109,5 +108,6 @@ internal sealed class TopicRemoval(
         }
         await places.DeleteAsync(topic.TopicId);
         await pins.ReleaseAsync(topic.TopicId);
+        await factors.ForgetAsync(topic.TopicId);
     }
 }

@@ -27,7 +27,9 @@ internal sealed class TopicReplacement(MirrorStore store, IGrainFactory grains)
             return topic;
         }
         Dictionary<string, string> configs = replaced.Configs.Where(config => config.Key != TopicConfigs.Mirror).ToDictionary();
-        local = await grain.Create(new(topic.Partitions, replaced.ReplicationFactor, configs, ValidateOnly: false));
+        // A single replica is not passed on as a choice, or the topic would not grow with the cluster.
+        short? factor = replaced.ReplicationFactor > 1 ? replaced.ReplicationFactor : null;
+        local = await grain.Create(new(topic.Partitions, factor, configs, ValidateOnly: false));
         TopicDescription created = Require(local.Error == ErrorCode.TopicAlreadyExists ? await grain.Describe() : local);
         if (MirrorTopicRule.MirrorOf(created.Configs) is { } other && other != store.Name)
         {

@@ -60,8 +60,8 @@ internal sealed class SavedTail(MirroredLog local, IGrainFactory grains, Returni
         {
             await acls.CreateAsync(acls.Plan(local.Name.Topic, former: null, Topic));
             ITopicGrain topic = grains.GetGrain<ITopicGrain>(Topic);
-            // These records were acknowledged, and this becomes their only place. The default may be a single replica.
-            short replicationFactor = (short)local.Term.ReplicationFactor;
+            // These records were acknowledged, and this becomes their only place. The default may have fewer replicas.
+            short? replicationFactor = local.Term.ReplicationFactor > 1 ? (short)local.Term.ReplicationFactor : null;
             TopicReply reply = await topic.Create(new(partitionCount, replicationFactor, Configs, ValidateOnly: false));
             reply = reply.Error == ErrorCode.TopicAlreadyExists ? await topic.Describe() : reply;
             reply =
