@@ -53,7 +53,16 @@ public sealed class QueueTests(QueueServer fixture) : QueueScenario(fixture)
         using (var enough = CancellationTokenSource.CreateLinkedTokenSource(Stop))
         {
             using var consumer = new ShareConsumer(Fixture.Server.BootstrapServers, Name, Name);
-            Task working = consumer.RunAsync((_, _) => AcknowledgeType.Reject, enough.Token);
+            var delivered = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+            Task working = consumer.RunAsync(
+                (_, _) =>
+                {
+                    delivered.TrySetResult();
+                    return AcknowledgeType.Reject;
+                },
+                enough.Token
+            );
+            await delivered.Task.WaitAsync(RealTime.Limit(seconds: 60), Stop);
             await UntilAsync(progress => progress is { Failures: 1, Depth: 0, Dropped: 0 });
             await enough.CancelAsync();
             await working;

@@ -23,7 +23,8 @@ internal sealed class TopicCapabilities : ICapabilityUser
     public async Task<IEnumerable<Capability>> ListUsedAsync()
     {
         await Task.WhenAll(_topics.Ready, _settings.Loaded);
-        bool isMajority = _settings.CommitsOnMajority == true || _rows.All.Any(row => row.InSync.LaggingMax > 0);
+        bool isDefault = _settings.CommitsOnMajority == true;
+        bool isMajority = _rows.All.Any(row => row.InSync.LaggingMax > 0 || (isDefault && row.Replicas.Count >= 3));
         return _byTopic.Values.SelectMany(used => used).Concat(isMajority ? [Capability.MajorityCommit] : []);
     }
 
