@@ -23,7 +23,7 @@ public sealed class ScriptGuardTests(UndoSite fixture) : IClassFixture<UndoSite>
 
     /// <summary>They add or move data, or do the work of a consumer, and remove nothing.</summary>
     private const string Adding = """
-        backups add-key, bench produce, cluster add, cluster drain, cluster grow, cluster replicate, cluster scale, cluster updater,
+        backups add-key, bench produce, cluster add, cluster drain, cluster replicate, cluster scale, cluster updater,
         consume, demo, groups redrive, mirror create, mirror promote, produce, queues complete, queues create, queues redrive,
         queues reject, queues renew, queues retry, queues run, queues take, schemas import, schemas register, security init, start,
         storage branch-off, tier verify, tokens create, topics copy, topics create, topics push, znodes create
