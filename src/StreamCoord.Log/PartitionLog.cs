@@ -481,6 +481,7 @@ public sealed partial class PartitionLog
             request.Acks,
             new AppendOrigin(epoch, IsFromCoordinator: false)
             {
+                ConflictsElsewhere = request.ConflictsElsewhere,
                 FollowsUnconfirmed = request.FollowsUnconfirmed,
                 BeginsAtZero = request.BeginsAtZero,
                 Sender = request.Sender,

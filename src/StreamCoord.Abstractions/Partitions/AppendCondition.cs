@@ -6,7 +6,7 @@ namespace StreamCoord.Partitions;
 /// <summary>What an <see cref="AppendCondition"/> compares.</summary>
 public enum ConditionKind : byte
 {
-    /// <summary>The key has no record, or its last one is a tombstone.</summary>
+    /// <summary>In every partition, the key has no record, or its last one is a tombstone.</summary>
     KeyAbsent,
 
     /// <summary>The key's last record, which may be a tombstone, has the offset.</summary>
@@ -25,12 +25,15 @@ public readonly record struct AppendCondition
     /// <summary>The header's name. Its value is <c>key-absent</c>, <c>key-offset=N</c> or <c>next-offset=N</c>.</summary>
     public const string HeaderName = "streamcoord.if";
 
+    /// <summary>Each condition costs the log writer a search. librdkafka puts this many records in a batch at most.</summary>
+    internal const int PerAppendMax = 10_000;
+
     private AppendCondition(ConditionKind kind, Offset offset) => (Kind, Offset) = (kind, offset);
 
     /// <summary><see cref="HeaderName"/> in UTF-8.</summary>
     public static ReadOnlySpan<byte> HeaderNameUtf8 => "streamcoord.if"u8;
 
-    /// <summary>The key has no record, or its last one is a tombstone.</summary>
+    /// <summary>In every partition, the key has no record, or its last one is a tombstone.</summary>
     public static AppendCondition KeyAbsent => default;
 
     /// <summary>What is compared.</summary>
@@ -119,6 +122,10 @@ public sealed record AppendConflict(
     /// <summary>True if the condition's <see cref="ConditionOrigin"/> is another topic. The key was then not looked up.</summary>
     [Id(4)]
     public bool IsOfAnotherTopic { get; init; }
+
+    /// <summary>Set if the key is in another partition than the append. <see cref="Current"/> is then an offset of that one.</summary>
+    [Id(5)]
+    internal int? Partition { get; init; }
 }
 
 /// <summary>Binds a record's <see cref="AppendCondition"/> to a topic id. It holds in no later topic of the same name.</summary>

@@ -59,6 +59,10 @@ public sealed record AppendRequest(
     /// <summary>The topic that the sender means. The next topic of its name refuses the batches. Null means any.</summary>
     [Id(9)]
     internal TopicId? TopicId { get; init; }
+
+    /// <summary>The records, by their index, that demand an absent key although another partition has it. Set on the leader.</summary>
+    [field: NonSerialized]
+    internal IReadOnlyDictionary<int, AppendConflict>? ConflictsElsewhere { get; init; }
 }
 
 /// <summary>The result of starting a coordinator's term.</summary>

@@ -64,6 +64,12 @@ public sealed record KeysRequest([property: Id(0)] IReadOnlyList<KeyQuery> Queri
 
     /// <summary>A reply takes no further record once it has this many bytes.</summary>
     public const int ReplyBytesLimit = 1_024 * 1_024;
+
+    /// <summary>
+    /// The partition that is about to create the keys, or null. The reply then also covers writes in flight, or is a retriable error.
+    /// </summary>
+    [Id(1)]
+    internal int? Claimant { get; init; }
 }
 
 /// <summary>The response to a <see cref="KeysRequest"/>.</summary>

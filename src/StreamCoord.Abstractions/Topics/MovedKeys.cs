@@ -5,7 +5,7 @@ namespace StreamCoord.Topics;
 /// <summary>What a topic loses when added partitions make producers send a key to another one. Pure.</summary>
 internal static class MovedKeys
 {
-    private const string OfIndex = "A condition sees only its own partition, so an existing key can be created again.";
+    private const string OfIndex = "A write without a condition can put an existing key into a second partition, so that reads fail.";
     private const string OfTable = "The upsert table gets a second row for such a key, and a tombstone does not delete the first.";
 
     /// <summary>Returns null if the topic has neither a key index nor an upsert table.</summary>
@@ -29,7 +29,7 @@ internal static class MovedKeys
         [
             Describe(configs),
             isCompacted ? "Compaction keeps such a key's old value, and a tombstone does not delete it." : null,
-            hasKeyedReader ? "A processor must start again under a new id, and an Orleans stream loses its earlier events." : null,
+            hasKeyedReader ? "A processor must start again under a new id, and an Orleans stream cannot replay its earlier events." : null,
             hasOrderedQueue ? "A queue can deliver a key's new jobs before its unfinished ones." : null,
         ];
         string text = string.Join(' ', effects.OfType<string>());

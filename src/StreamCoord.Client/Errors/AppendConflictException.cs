@@ -9,7 +9,7 @@ public sealed class AppendConflictException : StreamCoordException
     internal AppendConflictException(TopicPartition partition, Offset currentOffset, string message)
         : base(ErrorCode.PolicyViolation, message) => (Partition, CurrentOffset) = (partition, currentOffset);
 
-    /// <summary>The topic and partition.</summary>
+    /// <summary>The topic, and the partition in which the condition does not hold.</summary>
     public TopicPartition Partition { get; }
 
     /// <summary>

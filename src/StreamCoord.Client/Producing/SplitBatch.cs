@@ -222,6 +222,7 @@ internal sealed class SplitBatch
     private BatchFailure Describe(AppendCondition condition, AppendConflict conflict)
     {
         Offset current = conflict.Current;
+        var partition = new TopicPartition(_partition.Topic, conflict.Partition ?? _partition.Partition);
         string found =
             conflict.IsOfAnotherTopic ? "the topic was deleted and created again after the key was read"
             : condition.Kind == ConditionKind.NextOffset ? $"its next offset is {current}"
@@ -230,12 +231,12 @@ internal sealed class SplitBatch
             : $"the key's last offset is {current}";
         return new BatchFailure(
             ErrorCode.PolicyViolation,
-            $"The condition {condition} does not hold in partition {_partition.Partition} of topic '{_partition.Topic}': {found}. "
+            $"The condition {condition} does not hold in partition {partition.Partition} of topic '{partition.Topic}': {found}. "
                 + $"Nothing was written. Read the current state, and retry.",
             MayBeWritten: false
         )
         {
-            Conflict = (_partition, current),
+            Conflict = (partition, current),
         };
     }
 

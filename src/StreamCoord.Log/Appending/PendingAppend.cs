@@ -33,6 +33,9 @@ internal readonly record struct AppendOrigin(
 
     /// <inheritdoc cref="AppendRequest.Origins"/>
     public IReadOnlyList<ConditionOrigin>? ConditionOrigins { get; init; }
+
+    /// <inheritdoc cref="AppendRequest.ConflictsElsewhere"/>
+    public IReadOnlyDictionary<int, AppendConflict>? ConflictsElsewhere { get; init; }
 }
 
 /// <summary>
@@ -66,6 +69,8 @@ internal sealed class PendingAppend(AdmittedBatch[] batches, int sizeBytes, Requ
     public bool BeginsAtZero => origin.BeginsAtZero;
 
     public string? Sender => origin.Sender;
+
+    public IReadOnlyDictionary<int, AppendConflict>? ConflictsElsewhere => origin.ConflictsElsewhere;
 
     /// <summary>The conditions of its records, or null.</summary>
     public IReadOnlyList<RecordCondition>? Conditions { get; set; }

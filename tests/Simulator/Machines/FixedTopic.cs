@@ -14,6 +14,9 @@ internal sealed class FixedTopic(SimulatedSilo silo) : IPartitionTopics
 
     public Task ConfigureAsync(string name, PartitionReplica replica, bool isTreeUp) => Task.CompletedTask;
 
+    // The schedules use the same keys in every partition, and check each partition as a topic of its own.
+    public int? FindPartitionCount(string name) => 1;
+
     public Task<bool> HoldsSchemasAsync(string name, TopicId topicId) => Task.FromResult(false);
 
     /// <summary>The settings reach each silo some time after they have changed, or its replica was created.</summary>

@@ -41,7 +41,7 @@ public sealed class TableWarningTests
             await site.RunAsync($"topics create prices {Upsert}");
             Assert.Contains("no retention", (await site.TryAsync("topics alter prices -c streamcoord.table.retention.ms=1 --yes")).Error);
             await site.RunAsync("produce prices -K :", "apple:3\n");
-            Assert.Contains("can be created again", await DeclineAsync(site, "topics alter empty -p 2"));
+            Assert.Contains("into a second partition", await DeclineAsync(site, "topics alter empty -p 2"));
             Assert.Contains("a second row", await DeclineAsync(site, "topics alter prices -p 2"));
 
             await site.Server.Client.Topics.SetPartitionCountAsync("empty", 3, Stop);

@@ -60,6 +60,7 @@ public sealed class JournalTests : IAsyncLifetime
     public async Task AWrongTopicOrRecord_FailsTheGrainWithItsCause_UntilItIsCorrected()
     {
         await _silo.CreateIndexedTopicAsync("notes", 3);
+        await _silo.Client.Topics.AlterConfigsAsync("notes", [new ConfigChange(TopicConfigs.RetentionMs, "604800000")], Stop);
         await FailsAsync("a#1", "Set retention.ms=-1");
         await _silo.Client.Topics.AlterConfigsAsync("notes", [new ConfigChange(TopicConfigs.RetentionMs, "-1", ConfigOperation.Set)], Stop);
         await using Producer outside = _silo.Client.CreateProducer(new ProducerOptions { LingerMs = 0 });
@@ -134,14 +135,19 @@ public sealed class JournalTests : IAsyncLifetime
     }
 
     [Fact]
-    public async Task AFirstEvent_IsNotConfirmed_IfAnotherWriterHasChosenAnotherPartitionMeanwhile()
+    public async Task AFirstEvent_FollowsAnotherWriter_ThatHasChosenAnotherPartitionMeanwhile()
     {
         Assert.Equal("", await Notes("a").Read(refreshes: false));
         await using Producer outside = _silo.Client.CreateProducer(new ProducerOptions { LingerMs = 0 });
-        OutgoingRecord rival = OutgoingRecord.Of("a", "{}") with { Partition = 1 - Partitioner.ForKey("a"u8, 2) };
+        OutgoingRecord rival = OutgoingRecord.Of("a", """{"text":"o"}""") with
+        {
+            Partition = 1 - Partitioner.ForKey("a"u8, 2),
+            Headers = new RecordHeader[] { new(EventHeaders.Type, "Noted"u8.ToArray()) },
+        };
         _beforeAppend = async _ => await outside.ProduceAsync("notes", rival, Stop);
 
-        Assert.Contains("partitions 0, 1", (await Assert.ThrowsAsync<JournalException>(() => Notes("a").Note("x"))).Message);
+        Assert.Equal("ox", await Notes("a").Note("x"));
+        Assert.Equal(rival.Partition, Assert.Single(await _silo.Client.Keys.FindAsync("notes", "a"u8.ToArray(), Stop)).Partition.Partition);
     }
 
     [Fact]

@@ -1,3 +1,4 @@
+using System.Text;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
@@ -42,6 +43,68 @@ public sealed class ConditionalWriteTests(InsideSilo silo) : IClassFixture<Insid
             conflict.Message
         );
         Assert.Equal(["1", "2", "3", "4"], await HistoryAsync("stale", "a"));
+    }
+
+    [Theory]
+    [InlineData(CompressionCodec.None)]
+    [InlineData(CompressionCodec.Lz4)]
+    public async Task OfWritersThatCreateAKeyInDifferentPartitions_ExactlyOneSucceeds(CompressionCodec codec)
+    {
+        string topic = $"raced-{codec}";
+        await silo.CreateIndexedTopicAsync(topic, 4);
+        await using Producer producer = silo.Client.CreateProducer(new ProducerOptions { Compression = codec });
+
+        foreach (int[] keys in Enumerable.Range(0, 60).Chunk(3))
+        {
+            await Task.WhenAll(keys.Select(key => RaceAsync($"key-{key}")));
+        }
+
+        async Task RaceAsync(string key)
+        {
+            Exception?[] failures = await Task.WhenAll(
+                from partition in Enumerable.Range(0, 4)
+                let record = Record(key, new string('v', 200)) with
+                {
+                    Partition = partition,
+                }
+                select Xunit.Record.ExceptionAsync(() => producer.ProduceAsync(topic, record, Absent, Stop).AsTask()).AsTask()
+            );
+            ConsumedRecord created = Assert.Single(await silo.Client.Keys.FindAsync(topic, Encoding.UTF8.GetBytes(key), Stop));
+            Assert.Equal(
+                Enumerable.Repeat((created.Partition, created.Offset), 3),
+                failures.OfType<AppendConflictException>().Select(conflict => (conflict.Partition, conflict.CurrentOffset))
+            );
+        }
+    }
+
+    [Fact]
+    public async Task AKey_IsAbsent_IfAnotherPartitionHasOnlyItsTombstoneOrAnAbortedRecord()
+    {
+        await silo.CreateIndexedTopicAsync("elsewhere", 2);
+        await using Producer producer = silo.Client.CreateProducer();
+        await using Producer other = silo.Client.CreateProducer(new ProducerOptions { TransactionalId = "elsewhere" });
+        await producer.ProduceAsync("elsewhere", Record("deleted", "1") with { Partition = 0 }, Stop);
+        await producer.ProduceAsync("elsewhere", OutgoingRecord.Of("deleted", null) with { Partition = 0 }, Stop);
+        await CreateAsync("deleted");
+
+        await using (ProducerTransaction aborted = await other.BeginTransactionAsync(Stop))
+        {
+            await other.ProduceAsync("elsewhere", Record("aborted", "1") with { Partition = 0 }, Stop);
+            Task creating = CreateAsync("aborted");
+            await aborted.AbortAsync(Stop);
+            await creating;
+        }
+
+        await using ProducerTransaction open = await other.BeginTransactionAsync(Stop);
+        await other.ProduceAsync("elsewhere", Record("open", "1") with { Partition = 0 }, Stop);
+        using var batch = new RecordBatchBuilder();
+        batch.Append(0, "open"u8, "2"u8, [new RecordHeader(AppendCondition.HeaderName, Absent.ToHeaderValue())]);
+        AppendReply reply = await silo.Grains.GetGrain<IPartitionGrain>("elsewhere/1").Append(new(batch.Build(), RequiredAcks.All));
+        Assert.Equal(ErrorCode.ConcurrentTransactions, reply.Error);
+        await open.CommitAsync(Stop);
+        await Assert.ThrowsAsync<AppendConflictException>(() => CreateAsync("open"));
+
+        Task CreateAsync(string key) => producer.ProduceAsync("elsewhere", Record(key, "2") with { Partition = 1 }, Absent, Stop).AsTask();
     }
 
     [Fact]

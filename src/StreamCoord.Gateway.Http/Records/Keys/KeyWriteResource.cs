@@ -127,7 +127,7 @@ internal sealed class KeyWriteResource(IGrainFactory grains, KeyLookup lookup, P
                 throw new RequestException(
                     conflict.IsOfAnotherTopic
                         ? WriteCondition.FailForTopic(topic.Name)
-                        : condition.Fail(partition, topic.TopicId, conflict.Current)
+                        : condition.Fail(new(topic.Name, conflict.Partition ?? partition.Partition), topic.TopicId, conflict.Current)
                 );
             }
             if (outcome is { Conflicts: null, IsUndecided: false })

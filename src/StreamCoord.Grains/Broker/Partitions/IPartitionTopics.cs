@@ -11,5 +11,8 @@ internal interface IPartitionTopics
     /// <inheritdoc cref="Topics.ReplicaConfigs.EnsureAsync"/>
     Task ConfigureAsync(string name, PartitionReplica replica, bool isTreeUp);
 
+    /// <summary>The topic's partition count in this silo's cache, or null.</summary>
+    int? FindPartitionCount(string name);
+
     Task<bool> HoldsSchemasAsync(string name, TopicId topicId);
 }

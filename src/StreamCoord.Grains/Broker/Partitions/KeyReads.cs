@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log;
 using StreamCoord.Log.Producers;
@@ -21,6 +22,7 @@ internal static class KeyReads
         TopicPartition partition,
         PartitionReplica replica,
         KeysRequest request,
+        KeyClaims claims,
         IGrainFactory grains,
         TimeProvider time
     )
@@ -37,6 +39,16 @@ internal static class KeyReads
         using var timeout = new CancellationTokenSource(WaitMax, time);
         try
         {
+            if (request.Claimant is { } claimant)
+            {
+                await claims.SettleAsync(queries.Select(query => query.Key), claimant < partition.Partition).WaitAsync(timeout.Token);
+
+                // A write that has timed out, or that an earlier leader has accepted, has no claim but may still be committed.
+                for (Offset end = log.EndOffset; log.HighWatermark < end; )
+                {
+                    await log.WaitForRecordsAsync(end + -1, timeout.Token);
+                }
+            }
             (KeysReply reply, IReadOnlyCollection<UndecidedTransaction> skipped) = await log.Keys.ReadAsync(request, timeout.Token);
             // The producers in a mirror's log belong to another cluster.
             if (skipped.Count == 0 || log.Config.Mirror is not null)
@@ -48,8 +60,10 @@ internal static class KeyReads
                 return refusal;
             }
             // What a second read passes over is still running, or began after this call.
-            reply = skipped.Any(log.Keys.IsDecided) ? (await log.Keys.ReadAsync(request, timeout.Token)).Reply : reply;
-            return Identify(reply, replica.TopicId);
+            (reply, skipped) = skipped.Any(log.Keys.IsDecided) ? await log.Keys.ReadAsync(request, timeout.Token) : (reply, skipped);
+            return request.Claimant is not null && skipped.Count > 0
+                ? KeysReply.Refused(ErrorCode.ConcurrentTransactions, "The key was written by a transaction that has not ended. Retry.")
+                : Identify(reply, replica.TopicId);
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {

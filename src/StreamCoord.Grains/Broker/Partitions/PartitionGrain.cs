@@ -104,7 +104,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     public Task<KeysReply> ReadKeys(KeysRequest request) =>
         RunAsync(
             ServeAsync,
-            replica => KeyReads.ReadAsync(_partition, replica, request, GrainFactory, parts.Time),
+            replica => KeyReads.ReadAsync(_partition, replica, request, parts.Checks.ClaimsOf(replica.Log), GrainFactory, parts.Time),
             leader => leader.ReadKeys(request),
             KeysReply.Refused
         );

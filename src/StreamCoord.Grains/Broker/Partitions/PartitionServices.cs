@@ -1,4 +1,5 @@
 using StreamCoord.Events;
+using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
 
 namespace StreamCoord.Grains.Partitions;
@@ -8,6 +9,7 @@ namespace StreamCoord.Grains.Partitions;
 /// <param name="Topics">Finds and configures their topics.</param>
 /// <param name="Locals">The local leader replicas, by topic name.</param>
 /// <param name="Appends">Appends to the leader replicas.</param>
+/// <param name="Checks">The checks of those appends.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Events">The audit, if the silo has one.</param>
 internal sealed record PartitionServices(
@@ -15,6 +17,7 @@ internal sealed record PartitionServices(
     IPartitionTopics Topics,
     LocalPartitions Locals,
     LeaderAppends Appends,
+    AppendChecks Checks,
     TimeProvider Time,
     IEventLog? Events = null
 );

@@ -37,6 +37,8 @@ internal sealed class PartitionTopics(
 
     public Task ConfigureAsync(string name, PartitionReplica replica, bool isTreeUp) => configs.EnsureAsync(name, replica, isTreeUp);
 
+    public int? FindPartitionCount(string name) => names.Value?.Describe(name)?.Partitions.Count;
+
     public Task<bool> HoldsSchemasAsync(string name, TopicId topicId) => store.HoldsSchemasAsync(name, topicId);
 
     // Falls back to the cached topic id if the topic grain is unreachable (its silo failed, or the tree has no leader), so that leadership

@@ -68,7 +68,11 @@ internal static class ConditionCheck
             {
                 (tiered ??= []).Add(condition.Key);
             }
-            else if (ConditionRules.Judge(condition, next, key.Value) is { } conflict && conflicts?[^1].RecordIndex != conflict.RecordIndex)
+            else if (
+                (append.ConflictsElsewhere?.GetValueOrDefault(condition.RecordIndex) ?? ConditionRules.Judge(condition, next, key.Value))
+                    is { } conflict
+                && conflicts?[^1].RecordIndex != conflict.RecordIndex
+            )
             {
                 (conflicts ??= []).Add(conflict);
             }

@@ -24,8 +24,6 @@ internal sealed record RecordCondition(int RecordIndex, ReadOnlyMemory<byte> Key
 /// <param name="next">The filter that decides whether a record is accepted, or null.</param>
 internal sealed class ConditionCollector(IRecordFilter? next) : IRecordFilter
 {
-    // Each one costs the log writer a search. librdkafka puts this many records in a batch at most.
-    private const int ConditionsMax = 10_000;
     private const int QuotedBytesMax = 64;
 
     private List<RecordCondition>? _conditions;
@@ -77,7 +75,7 @@ internal sealed class ConditionCollector(IRecordFilter? next) : IRecordFilter
             {
                 Refuse($"has the condition {condition}, but no key. Give it one, or use next-offset=N.");
             }
-            else if (_conditions?.Count == ConditionsMax)
+            else if (_conditions?.Count == AppendCondition.PerAppendMax)
             {
                 Refusal = AppendReply.Refused(ErrorCode.MessageTooLarge, "A batch can have 10,000 conditions. Send smaller batches.");
             }

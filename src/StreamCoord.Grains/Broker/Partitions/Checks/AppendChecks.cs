@@ -10,17 +10,20 @@ namespace StreamCoord.Grains.Partitions.Checks;
 /// A check may have to wait, for example for the schema registry. If a later append overtook the waiting one, a producer's records would
 /// be reordered. Each partition therefore has one queue for all checks.
 /// </remarks>
-internal sealed class AppendChecks(IServiceProvider services)
+internal sealed class AppendChecks
 {
     /// <summary>All checks, in the order in which they run.</summary>
-    private readonly IAppendCheck[] _checks =
-    [
-        new SchemaCheck(services),
-        new ChangeFeedCheck(),
-        new FenceCheck(new FenceHolders(services)),
-    ];
-
+    private readonly IAppendCheck[] _checks;
+    private readonly AbsentKeyCheck _absentKeys;
     private readonly ConditionalWeakTable<PartitionLog, WaitingAppends> _waiting = [];
+
+    public AppendChecks(IServiceProvider services)
+    {
+        _absentKeys = new AbsentKeyCheck(services);
+        _checks = [new SchemaCheck(services), new ChangeFeedCheck(), new FenceCheck(new FenceHolders(services)), _absentKeys];
+    }
+
+    public KeyClaims ClaimsOf(PartitionLog log) => _absentKeys.ClaimsOf(log);
 
     public Task<AppendReply> AppendAsync(string topic, PartitionReplica replica, AppendRequest request)
     {
@@ -37,7 +40,9 @@ internal sealed class AppendChecks(IServiceProvider services)
                 (checks ??= []).Add(check);
             }
         }
-        return checks is null ? log.AppendInlineAsync(request) : CheckAsync(new ClientAppend(topic, log, config, request), checks);
+        return checks is null
+            ? log.AppendInlineAsync(request)
+            : CheckAsync(new ClientAppend(topic, replica.Partition, log, config, request), checks);
     }
 
     private Task<AppendReply> CheckAsync(ClientAppend append, List<IAppendCheck> checks)
@@ -56,7 +61,16 @@ internal sealed class AppendChecks(IServiceProvider services)
                 return Task.FromResult(refusal);
             }
         }
-        return waiting.AddAsync(append, verdicts);
+        Task<AppendReply> reply = waiting.AddAsync(append, verdicts);
+        return verdicts[^1].Held is { } held ? HoldAsync(held, reply) : reply;
+    }
+
+    private static async Task<AppendReply> HoldAsync(IDisposable held, Task<AppendReply> reply)
+    {
+        using (held)
+        {
+            return await reply.ConfigureAwait(false);
+        }
     }
 
     private sealed class WaitingAppends

@@ -24,4 +24,9 @@ internal interface IAppendCheck
 /// <param name="InTurn">
 /// Set if the check decides later. It runs once all earlier appends have entered the log, and returns a refusal or null.
 /// </param>
-internal readonly record struct Verdict(AppendReply? Refusal = null, Func<ValueTask<AppendReply?>>? InTurn = null);
+/// <param name="Held">Disposed when the append has its reply. Only the last check may set it.</param>
+internal readonly record struct Verdict(
+    AppendReply? Refusal = null,
+    Func<ValueTask<AppendReply?>>? InTurn = null,
+    IDisposable? Held = null
+);
