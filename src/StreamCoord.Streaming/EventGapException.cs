@@ -8,9 +8,9 @@ namespace StreamCoord.Streaming;
 [GenerateSerializer, Alias("StreamCoord.EventGapException")]
 public sealed class EventGapException : Exception
 {
-    internal EventGapException(StreamId stream, Offset from, Offset resumesAt, string reason)
+    internal EventGapException(StreamId stream, EventPlaces places, Offset from, Offset resumesAt, string reason)
         : base($"Stream {stream} cannot continue from offset {from}: {reason} The subscription resumes at offset {resumesAt}.") =>
-        (From, ResumesAt) = (EventPlaces.At(from), EventPlaces.At(resumesAt));
+        (From, ResumesAt) = (places.At(from), places.At(resumesAt));
 
     internal EventGapException(StreamId stream, Zxid from, Zxid resumesAt, string reason)
         : base($"Stream {stream} cannot continue from zxid {from}: {reason} The subscription resumes at zxid {resumesAt}.") =>

@@ -23,8 +23,8 @@ public sealed class StreamCoordStreamOptions
     public OffsetReset Start { get; set; } = OffsetReset.Earliest;
 
     /// <summary>
-    /// Maps keys to partitions; must match the Kafka producers. Default <see cref="KeyPartitioners.Murmur2"/>, as in the Java client. For
-    /// librdkafka, set <c>partitioner=murmur2_random</c> there or <see cref="KeyPartitioners.Crc32"/> here.
+    /// Selects the partition of a stream's events. Default <see cref="KeyPartitioners.Murmur2"/>, as in the Java client. Subscribers also
+    /// get the key's records in other partitions, but only those of one partition are ordered.
     /// </summary>
     public IKeyPartitioner Partitioner { get; set; } = KeyPartitioners.Murmur2;
 

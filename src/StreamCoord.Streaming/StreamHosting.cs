@@ -38,7 +38,7 @@ public static class StreamHosting
         StreamCoordStreamOptions options = Configure(configure, options => options.Check());
         silo.Services.AddKeyedSingleton(name, (services, _) => CreateContext(services, name, options));
         silo.Services.AddSingleton<IIncomingGrainCallFilter>(services => new SubscriptionFilter(name, stream =>
-            Task.FromResult<IQueueNewsGrain?>(services.GetRequiredKeyedService<ProviderContext>(name).NewsOf(stream))
+            Task.FromResult(services.GetRequiredKeyedService<ProviderContext>(name).NewsOf(stream))
         ));
         return silo.AddPersistentStreams(name, CreateFactory, streams =>
         {
@@ -83,7 +83,7 @@ public static class StreamHosting
             ZNodeStreamContext context = services.GetRequiredKeyedService<ZNodeStreamContext>(name);
             context.Require(stream);
             await context.OpenCheckpointsAsync(CancellationToken.None);
-            return null;
+            return [];
         }));
         return silo.AddPersistentStreams(
             name,

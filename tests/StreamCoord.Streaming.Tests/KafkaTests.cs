@@ -1,3 +1,4 @@
+using System.Text;
 using Confluent.Kafka;
 using StreamCoord.Streaming.Tests.Clusters;
 using StreamCoord.TestSupport;
@@ -9,18 +10,61 @@ public sealed class KafkaTests(TopicsFixture topics)
 {
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
-    [Fact]
-    public async Task ARecordWithTheStreamsKey_ReachesItsSubscribers()
+    [Theory]
+    [InlineData(Partitioner.Murmur2Random)]
+    [InlineData(Partitioner.ConsistentRandom)]
+    public async Task ARecordWithTheStreamsKey_ReachesItsSubscribers_WithEitherPartitioner(Partitioner partitioner)
     {
-        (string key, string subscriber) = (topics.NewName(), topics.NewName());
-        await topics.App.Subscriber(subscriber).SubscribeAsync(TopicsFixture.Topic, key);
         using IProducer<string, string> producer = new ProducerBuilder<string, string>(
-            new ProducerConfig { BootstrapServers = topics.Silo.Kafka, Partitioner = Partitioner.Murmur2Random }
+            new ProducerConfig { BootstrapServers = topics.Silo.Kafka, Partitioner = partitioner }
         ).Build();
+        (string key, string live, string all, string late) = (NewDisputedKey(), topics.NewName(), topics.NewName(), topics.NewName());
+        await topics.App.Subscriber(live).SubscribeAsync(TopicsFixture.Topic, key);
 
         await producer.ProduceAsync(TopicsFixture.Topic, new Message<string, string> { Key = key, Value = "2 apples" }, Stop);
+        await producer.ProduceAsync(TopicsFixture.Topic, new Message<string, string> { Key = key, Value = "3 pears" }, Stop);
 
-        Assert.Equal(["2 apples"], await Received.By(subscriber).TakeAsync(1));
+        Assert.Equal(["2 apples", "3 pears"], await Received.By(live).TakeAsync(2));
+        await topics.App.Subscriber(all).SubscribeAsync(TopicsFixture.Topic, key, fromBeginning: true);
+        await topics.App.Subscriber(late).SubscribeAsync(TopicsFixture.Topic, key, Received.By(live).Tokens[1]);
+        Assert.Equal(["2 apples", "3 pears"], await Received.By(all).TakeAsync(2));
+        Assert.Equal(["3 pears"], await Received.By(late).TakeAsync(1));
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(7)]
+    public async Task AKeyInSeveralPartitions_DeliversEachRecordOnce_InTheOrderOfItsPartition(int eventsPerCall)
+    {
+        string topic = topics.NewName();
+        string[] subscribers = [topics.NewName(), topics.NewName()];
+        await using AppCluster app = await topics.StartAppAsync(options =>
+            (options.Topics[topic], options.EventsPerCall) = (3, eventsPerCall)
+        );
+        await Task.WhenAll(subscribers.Select(name => app.Subscriber(name).SubscribeAsync(topic, "key")));
+        await app.Stream<string>(topic, "key").OnNextAsync("first");
+        await using Producer producer = topics.Client.CreateProducer();
+        string[][] sent = [.. Enumerable.Range(0, 3).Select(p => Enumerable.Range(0, 100).Select(number => $"{p}:{number}").ToArray())];
+
+        foreach (int[] round in Enumerable.Range(0, 100).Chunk(10))
+        {
+            await Task.WhenAll(
+                from number in round
+                from partition in Enumerable.Range(0, 3)
+                let record = OutgoingRecord.Of("key", sent[partition][number]) with
+                {
+                    Partition = partition,
+                }
+                select producer.ProduceAsync(topic, record, Stop).AsTask()
+            );
+        }
+
+        foreach (Received received in subscribers.Select(Received.By))
+        {
+            IReadOnlyList<string> items = await received.TakeAsync(301);
+            Assert.All(sent, own => Assert.Equal(own, items.Where(own.Contains)));
+            Assert.Empty(received.Errors);
+        }
     }
 
     [Fact]
@@ -52,17 +96,13 @@ public sealed class KafkaTests(TopicsFixture topics)
     }
 
     [Fact]
-    public async Task RecordsThatNoStreamReceives_AreListedAsProblems_AndAddingPartitionsAsksFirst()
+    public async Task PartitionsThatNoStreamReads_AreListedAsAProblem_AndAddingPartitionsAsksFirst()
     {
         (string topic, string group) = (topics.NewName(), topics.NewName());
         await using AppCluster app = await topics.StartAppAsync(options => (options.Topics[topic], options.GroupId) = (2, group));
         await app.Stream<string>(topic, "key").OnNextAsync("in its place");
-        int wrong = 1 - KeyPartitioners.Murmur2.Choose("key"u8, 2)!.Value;
-        await using Producer producer = topics.Client.CreateProducer();
-        await producer.ProduceAsync(topic, OutgoingRecord.Of("key", "stray") with { Partition = wrong }, Stop);
 
-        await AwaitTextAsync("/v1/overview", $"such as offset 0 of {topic}/{wrong}");
-        await AwaitTextAsync($"/v1/topics/{topic}/usage", "an Orleans stream loses its earlier events");
+        await AwaitTextAsync($"/v1/topics/{topic}/usage", "an Orleans stream cannot replay its earlier events");
         await topics.Client.Topics.SetPartitionCountAsync(topic, 3, Stop);
         await AwaitTextAsync("/v1/overview", "reads only 2");
 
@@ -87,6 +127,14 @@ public sealed class KafkaTests(TopicsFixture topics)
         await topics.CommittedAsync(group, 2);
         delivered.SetResult();
         await topics.CommittedAsync(group, 5);
+    }
+
+    // A key that Java and librdkafka put into different partitions.
+    private string NewDisputedKey()
+    {
+        string key = topics.NewName();
+        byte[] bytes = Encoding.UTF8.GetBytes(key);
+        return KeyPartitioners.Murmur2.Choose(bytes, 3) != KeyPartitioners.Crc32.Choose(bytes, 3) ? key : NewDisputedKey();
     }
 
     /// <summary>An application event.</summary>

@@ -28,9 +28,9 @@ internal sealed record ProviderContext(
     /// <summary>The consumer group that stores the checkpoints.</summary>
     public string GroupId => Options.GroupId ?? Name;
 
-    /// <summary>The mailbox of a stream's queue.</summary>
+    /// <summary>The mailboxes of the queues that a new subscriber of a stream may have to read.</summary>
     /// <exception cref="ArgumentException">The provider does not serve the stream.</exception>
-    public IQueueNewsGrain NewsOf(StreamId stream) => NewsOf(Queues.PartitionOf(stream));
+    public IQueueNewsGrain[] NewsOf(StreamId stream) => Array.ConvertAll(Queues.LikelyPartitionsOf(stream), NewsOf);
 
     /// <summary>The mailbox of a partition's queue.</summary>
     public IQueueNewsGrain NewsOf(TopicPartition partition) => Grains.GetGrain<IQueueNewsGrain>($"{Name}/{partition}");

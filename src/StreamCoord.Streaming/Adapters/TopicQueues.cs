@@ -81,6 +81,17 @@ internal sealed class TopicQueues : IConsistentRingStreamQueueMapper
     public bool IsAt(TopicPartition partition, ReadOnlySpan<byte> key) =>
         ChoosePartition(key, _options.Topics[partition.Topic]) == partition.Partition;
 
+    /// <summary>The partitions in which a replay looks for a stream's events: its own, and those that Kafka's clients choose.</summary>
+    /// <exception cref="ArgumentException">The provider does not serve the stream.</exception>
+    public TopicPartition[] LikelyPartitionsOf(StreamId stream)
+    {
+        TopicPartition own = PartitionOf(stream);
+        IEnumerable<TopicPartition> usual =
+            from partitioner in new[] { KeyPartitioners.Murmur2, KeyPartitioners.Crc32 }
+            select new TopicPartition(own.Topic, partitioner.Choose(stream.Key.Span, _options.Topics[own.Topic]) ?? own.Partition);
+        return [.. usual.Prepend(own).Distinct()];
+    }
+
     private int? ChoosePartition(ReadOnlySpan<byte> key, int partitionCount) =>
         key.IsEmpty ? null : _options.Partitioner.Choose(key, partitionCount);
 }

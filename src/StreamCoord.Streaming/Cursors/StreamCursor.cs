@@ -9,18 +9,20 @@ namespace StreamCoord.Streaming.Cursors;
 internal abstract class StreamCursor(ICallingQueue queue, StreamId stream) : IQueueCacheCursor
 {
     private IBatchContainer? _current;
-    private bool _isReplaced;
 
     /// <summary>The stream.</summary>
     public StreamId Stream => stream;
 
+    /// <summary>Set if the subscriber's last token, up to which Orleans first skips, says nothing about this cursor's events.</summary>
+    public bool IsReplaced { get; set; }
+
     /// <inheritdoc/>
     public bool MoveNext()
     {
-        if (_isReplaced)
+        if (IsReplaced)
         {
             // Return nothing while Orleans skips ahead to the last token: after a log truncation, new events can have lower tokens.
-            _isReplaced = false;
+            IsReplaced = false;
             queue.Call(stream);
             return false;
         }
@@ -60,7 +62,7 @@ internal abstract class StreamCursor(ICallingQueue queue, StreamId stream) : IQu
             return null;
         }
         queue.Thrown = null;
-        thrown._isReplaced = true;
+        thrown.IsReplaced = true;
         thrown.Revive();
         return thrown;
     }

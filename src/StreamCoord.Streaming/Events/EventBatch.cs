@@ -20,8 +20,8 @@ internal sealed record EventBatch(
     [property: Id(4)] IQueueNewsGrain? Queue = null
 ) : IBatchContainer
 {
-    /// <summary>Creates an empty batch that announces events starting at an offset.</summary>
-    public static EventBatch Call(StreamId stream, Offset from) => new(stream, [], EventPlaces.At(from));
+    /// <summary>Creates an empty batch that announces events starting at a token.</summary>
+    public static EventBatch Call(StreamId stream, StreamSequenceToken from) => new(stream, [], from);
 
     /// <summary>
     /// Deserializes the events. An unreadable event is skipped and reported to the subscriber through the queue, because throwing here
@@ -33,7 +33,7 @@ internal sealed record EventBatch(
         {
             if (TryRead(one, out T item))
             {
-                yield return Tuple.Create(item, (StreamSequenceToken)EventPlaces.At(one.Offset));
+                yield return Tuple.Create(item, (StreamSequenceToken)EventPlaces.Of(SequenceToken).At(one.Offset));
             }
         }
     }

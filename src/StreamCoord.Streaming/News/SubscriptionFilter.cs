@@ -6,10 +6,9 @@ namespace StreamCoord.Streaming.News;
 /// </summary>
 /// <param name="provider">The provider's name.</param>
 /// <param name="prepare">
-/// Called before each subscription. Throws if the provider does not serve the stream. Returns the queue's mailbox, or null if no
-/// notification is needed.
+/// Called before each subscription. Throws if the provider does not serve the stream. Returns the mailboxes to notify.
 /// </param>
-internal sealed class SubscriptionFilter(string provider, Func<StreamId, Task<IQueueNewsGrain?>> prepare) : IIncomingGrainCallFilter
+internal sealed class SubscriptionFilter(string provider, Func<StreamId, Task<IQueueNewsGrain[]>> prepare) : IIncomingGrainCallFilter
 {
     private const string Interface = "Orleans.Streams.IPubSubRendezvousGrain";
     private const string Method = "RegisterConsumer";
@@ -26,11 +25,8 @@ internal sealed class SubscriptionFilter(string provider, Func<StreamId, Task<IQ
             await call.Invoke();
             return;
         }
-        IQueueNewsGrain? news = await prepare(stream.StreamId);
+        IQueueNewsGrain[] mailboxes = await prepare(stream.StreamId);
         await call.Invoke();
-        if (news is not null)
-        {
-            await news.Tell(new QueueNews(stream.StreamId, 0, null));
-        }
+        await Task.WhenAll(mailboxes.Select(news => news.Tell(new QueueNews(stream.StreamId, 0, null))));
     }
 }

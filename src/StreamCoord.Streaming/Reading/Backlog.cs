@@ -67,6 +67,17 @@ internal sealed class Backlog(Offset start, Action<Follower> readOn)
         return follower;
     }
 
+    /// <summary>The offset of a stream's oldest buffered event that a follower has yet to consume, or else the end offset.</summary>
+    public Offset FindAwaited(StreamId stream)
+    {
+        StreamEvent? oldest = _lines.GetValueOrDefault(stream)?.Before.Next;
+        while (oldest is { AwaitedBy: <= 0 })
+        {
+            oldest = oldest.Next;
+        }
+        return oldest?.Offset ?? EndOffset;
+    }
+
     /// <summary>Returns the follower with this id, or null if it was removed.</summary>
     public Follower? Find(long id) => _followers.FirstOrDefault(follower => follower.Id == id);
 
@@ -126,7 +137,7 @@ internal sealed class Backlog(Offset start, Action<Follower> readOn)
             follower.Leave();
             if (follower.Next > at)
             {
-                follower.Fail(cut(follower.Stream), at);
+                follower.Fail(follower.IsIdleGuest ? null : cut(follower.Stream), at);
             }
         }
         _events.Clear();

@@ -99,8 +99,8 @@ internal sealed class CatchUp(ProviderContext context, TopicPartition partition,
         }
     }
 
-    private static void Fail(Follower follower, Offset resumeAt, string reason) =>
-        follower.Fail(new EventGapException(follower.Stream, follower.Next, resumeAt, reason), resumeAt);
+    private void Fail(Follower follower, Offset resumeAt, string reason) =>
+        follower.Fail(new EventGapException(follower.Stream, queue.PlacesOf(follower.Stream), follower.Next, resumeAt, reason), resumeAt);
 
     // Copies the value. Most fetched records are for other streams, and a reference would keep them all in memory.
     private static void Take(Follower follower, in ConsumedRecord record)

@@ -11,24 +11,15 @@ namespace StreamCoord.Streaming.Reading;
 /// </summary>
 internal sealed class Checkpoints(ProviderContext context, TopicPartition partition, Backlog backlog)
 {
-    /// <summary>How long the checkpoints name a skipped record, for which the cluster lists a problem.</summary>
-    private static readonly TimeSpan StrayReported = TimeSpan.FromDays(1);
-
     private Task _committing = Task.CompletedTask;
     private Offset _seen = Offset.None;
 
     // Starts without a position, so that every queue commits once and the cluster learns the provider's partition count.
-    private (Offset Position, Offset Stray) _committed = (Offset.None, Offset.None);
-    private (Offset Offset, long At) _stray = (Offset.None, 0);
+    private Offset _committed = Offset.None;
     private LeaderEpoch _epoch = LeaderEpoch.Unknown;
 
     /// <summary>Completes when the next checkpoint is due.</summary>
     public Task Due { get; private set; } = Task.CompletedTask;
-
-    private Offset Stray => context.Time.GetElapsedTime(_stray.At) < StrayReported ? _stray.Offset : Offset.None;
-
-    /// <summary>Notes a record whose key belongs to another partition.</summary>
-    public void Skip(Offset stray) => _stray = (stray, context.Time.GetTimestamp());
 
     /// <summary>Commits in the background if a checkpoint is due.</summary>
     public void CommitIfDue(LogTail tail)
@@ -38,7 +29,7 @@ internal sealed class Checkpoints(ProviderContext context, TopicPartition partit
             return;
         }
         Due = Task.Delay(TimeSpan.FromMilliseconds(context.Options.CheckpointIntervalMs), context.Time);
-        if (_committing.IsCompleted && _seen != Offset.None && (_seen, Stray) != _committed)
+        if (_committing.IsCompleted && _seen != Offset.None && _seen != _committed)
         {
             _committing = CommitAsync(tail, _seen, CancellationToken.None);
         }
@@ -52,7 +43,7 @@ internal sealed class Checkpoints(ProviderContext context, TopicPartition partit
         await _committing
             .WaitAsync(late.Token)
             .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
-        if ((delivered, Stray) != _committed)
+        if (delivered != _committed)
         {
             await CommitAsync(tail, delivered, late.Token);
         }
@@ -71,7 +62,8 @@ internal sealed class Checkpoints(ProviderContext context, TopicPartition partit
         return await context.Client.Topics.FindOffsetAsync(
             partition,
             context.Options.Start == OffsetReset.Earliest ? OffsetTimestamps.Earliest : OffsetTimestamps.Latest,
-            cancellationToken: cancellationToken
+            IsolationLevel.ReadCommitted,
+            cancellationToken
         );
     }
 
@@ -108,9 +100,9 @@ internal sealed class Checkpoints(ProviderContext context, TopicPartition partit
     {
         try
         {
-            var reading = new KeyedReading(context.Options.Topics[partition.Topic], Stray);
+            var reading = new KeyedReading(context.Options.Topics[partition.Topic], Offset.None);
             await tail.CommitAsync(delivered, reading, cancellationToken);
-            _committed = (delivered, reading.Stray);
+            _committed = delivered;
         }
         catch (Exception failure) when (failure is StreamCoordException or OperationCanceledException or ObjectDisposedException)
         {

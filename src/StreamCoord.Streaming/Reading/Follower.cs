@@ -20,6 +20,7 @@ internal sealed class Follower
     private StreamEvent? _at;
     private Exception? _failure;
     private bool _isInHandAwaited;
+    private bool _repeats;
     private int _readBytes;
 
     /// <summary>Creates a follower that is not yet attached to the backlog.</summary>
@@ -52,6 +53,12 @@ internal sealed class Follower
     /// <summary>Whether its cursor was disposed; see <see cref="Backlog.End"/>.</summary>
     public bool HasEnded { get; set; }
 
+    /// <summary>True while it follows a stream of another partition, and has not had an event from this one.</summary>
+    public bool IsIdleGuest { get; set; }
+
+    /// <summary>Whether events were taken, but are not consumed yet.</summary>
+    public bool HasInHand => _inHand.Count > 0;
+
     /// <summary>While catching up: the first unconsumed offset that holds back the checkpoint.</summary>
     public Offset Owed =>
         Offset.Max(
@@ -66,6 +73,11 @@ internal sealed class Follower
     /// <exception cref="Exception">An error for the subscriber, thrown once; see <see cref="Report"/> and <see cref="Fail"/>.</exception>
     public StreamEvent[] Take(int eventsMax)
     {
+        if (_repeats)
+        {
+            _repeats = false;
+            return [.. _inHand];
+        }
         Finish();
         if (_problems.TryDequeue(out Exception? problem))
         {
@@ -81,8 +93,12 @@ internal sealed class Follower
             _inHand.Add(taken);
         }
         _isInHandAwaited = !IsBehind;
+        IsIdleGuest &= _inHand.Count == 0;
         return [.. _inHand];
     }
+
+    /// <summary>Makes the next <see cref="Take"/> return the previous events again.</summary>
+    public void Repeat() => _repeats = true;
 
     /// <summary>Attaches to the backlog if the follower has caught up with its start.</summary>
     public bool TryJoin()
@@ -142,7 +158,7 @@ internal sealed class Follower
     public void Report(Exception problem) => _problems.Enqueue(problem);
 
     /// <summary>Moves the follower to another offset. The subscriber receives the error after the events already buffered.</summary>
-    public void Fail(Exception failure, Offset resumeAt) => (_failure, Next) = (failure, resumeAt);
+    public void Fail(Exception? failure, Offset resumeAt) => (_failure, Next) = (failure, resumeAt);
 
     private bool TryTake([NotNullWhen(true)] out StreamEvent? taken)
     {

@@ -39,7 +39,9 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
     // The backlog start offset that has blocked reading since _heldSince; None if there is room.
     private Offset _heldAt = Offset.None;
     private long _heldSince;
-    private bool _hasWarned;
+
+    // The cursor that was last created for a token of another partition, until any cursor is polled.
+    private EventCursor? _successor;
 
     /// <summary>Creates the queue. Reading starts with the first pull.</summary>
     public PartitionQueue(ProviderContext context, TopicPartition partition)
@@ -143,9 +145,23 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
     public bool IsUnderPressure() => false;
 
     /// <inheritdoc/>
-    public IQueueCacheCursor GetCacheCursor(StreamId streamId, StreamSequenceToken? token) =>
-        StreamCursor.TryRevive(this, streamId)
-        ?? Follow(streamId, token is null ? _backlog.EndOffset : EventPlaces.NextOf(token, _backlog.Checkpoint()));
+    public IQueueCacheCursor GetCacheCursor(StreamId streamId, StreamSequenceToken? token)
+    {
+        if (StreamCursor.TryRevive(this, streamId) is { } revived)
+        {
+            return revived;
+        }
+        EventPlaces places = PlacesOf(streamId);
+        if (token is null || EventPlaces.Of(token) == places)
+        {
+            return Follow(streamId, token is null ? _backlog.EndOffset : places.NextOf(token, _backlog.Checkpoint()));
+        }
+
+        // The subscriber's last event is from another partition. While Orleans registers a stream, it keeps the new events awaited.
+        _successor = Follow(streamId, _backlog.FindAwaited(streamId));
+        _successor.IsReplaced = true;
+        return _successor;
+    }
 
     /// <inheritdoc/>
     public QueueCacheCursorResult<IQueueCacheCursor> TryGetCacheCursorAtPosition(
@@ -164,9 +180,13 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
         _changed.TrySetResult();
     }
 
+    /// <summary>The tokens of a stream's events in this partition.</summary>
+    public EventPlaces PlacesOf(StreamId stream) => new(_context.Queues.IsAt(_partition, stream.Key.Span) ? null : _partition.Partition);
+
     /// <summary>Called after a follower has polled for events.</summary>
     public void Taken(Follower follower)
     {
+        _successor = null;
         _catchUp.ReadFor(follower);
         if (_heldAt != Offset.None)
         {
@@ -175,7 +195,19 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
     }
 
     /// <summary>Called when a cursor is disposed.</summary>
-    public void End(Follower follower) => _backlog.End(follower);
+    public void End(EventCursor cursor)
+    {
+        // A subscriber refuses a delivery if another partition's came in between. Orleans then gets a new cursor for that token, and
+        // disposes the refused one in the same turn. The new one takes its place, so that no event is lost or repeated.
+        if (_successor is { } successor && successor.Stream == cursor.Stream && cursor.Follower.HasInHand)
+        {
+            _backlog.End(successor.Follower);
+            (successor.Follower, _successor) = (cursor.Follower, null);
+            successor.Follower.Repeat();
+            return;
+        }
+        _backlog.End(cursor.Follower);
+    }
 
     private async Task ListenAsync()
     {
@@ -214,11 +246,16 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
 
     private static TaskCompletionSource NewSignal() => new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    private EventCursor Follow(StreamId stream, Offset from) => new(this, _backlog.Follow(stream, from));
+    private EventCursor Follow(StreamId stream, Offset from)
+    {
+        Follower follower = _backlog.Follow(stream, from);
+        follower.IsIdleGuest = PlacesOf(stream).Guest is not null;
+        return new EventCursor(this, follower);
+    }
 
     private List<IBatchContainer> TakeCalls()
     {
-        List<IBatchContainer> calls = [.. _calls.Select(call => EventBatch.Call(call.Key, call.Value))];
+        List<IBatchContainer> calls = [.. _calls.Select(call => EventBatch.Call(call.Key, PlacesOf(call.Key).At(call.Value)))];
         _calls.Clear();
         return calls;
     }
@@ -271,24 +308,14 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
     private void Take(in ConsumedRecord record)
     {
         ReadOnlySpan<byte> key = record.Key is { } bytes ? bytes.Span : default;
-        if (_context.Queues.IsAt(_partition, key))
-        {
-            StreamId stream = _context.Queues.StreamOf(_partition, key);
-            _calls.TryAdd(stream, record.Offset);
-            _backlog.Add(stream, record.Offset, record.Value);
-            return;
-        }
-        _backlog.Advance(record.Offset + 1);
         if (key.IsEmpty)
         {
+            _backlog.Advance(record.Offset + 1);
             return;
         }
-        _checkpoints.Skip(record.Offset);
-        if (!_hasWarned)
-        {
-            _hasWarned = true;
-            StreamLog.StrayRecord(_context.Logger, _partition, record.Offset, record.KeyText);
-        }
+        StreamId stream = _context.Queues.StreamOf(_partition, key);
+        _calls.TryAdd(stream, record.Offset);
+        _backlog.Add(stream, record.Offset, record.Value);
     }
 
     private async Task WaitAsync(LogTail tail, bool hasRoom, CancellationToken cancellationToken)
@@ -316,7 +343,13 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
                 if (topicId != _topicId)
                 {
                     Offset start = _topicId == default ? await _checkpoints.FindStartAsync(cancellationToken) : Offset.Zero;
-                    _backlog.GoOnAt(start, stream => new EventGapException(stream, next, start, "The topic was deleted and recreated."));
+                    _backlog.GoOnAt(start, stream => new EventGapException(
+                        stream,
+                        PlacesOf(stream),
+                        next,
+                        start,
+                        "The topic was deleted and recreated."
+                    ));
                 }
                 else if (_interruption is ({ } failure, var epoch))
                 {
@@ -327,6 +360,7 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
                     }
                     _backlog.GoOnAt(resumeAt, stream => new EventGapException(
                         stream,
+                        PlacesOf(stream),
                         next,
                         resumeAt,
                         "The log was truncated because its leader lost events."
