@@ -15,4 +15,18 @@ public sealed class SearchCommandTests(OneSilo silo)
         Assert.Equal("2 found in 3 records.\n", found.Error);
         Assert.Contains("\"value\":\"one\"", Assert.Single(exported.Lines), StringComparison.Ordinal);
     }
+
+    [Theory]
+    [InlineData("search undecoded")]
+    [InlineData("topics export undecoded")]
+    [InlineData("topics copy undecoded undecoded")]
+    public async Task AResultWithoutRecordsThatMightMatch_IsAFailure(string command)
+    {
+        (await silo.RunAsync(["produce", "undecoded"], "no JSON\n")).Done();
+
+        ToolResult result = await silo.RunAsync([.. command.Split(' '), "--where", "$.id == 7"]);
+
+        Assert.Equal(ExitCodes.Refused, result.Code);
+        Assert.Contains("could not be decoded", result.Error, StringComparison.Ordinal);
+    }
 }

@@ -10,7 +10,7 @@ public sealed class KeyPageTests(SampleCluster sample)
     private static CancellationToken Stop => TestContext.Current.CancellationToken;
 
     [Fact]
-    public async Task AnAbortedRecord_IsMarked()
+    public async Task AnAbortedRecord_IsShownOnlyOnRequest_AndMarked()
     {
         await sample.Server.Client.Topics.CreateAsync("undone", 1, cancellationToken: Stop);
         await using Producer producer = sample.Server.Client.CreateProducer(new() { TransactionalId = "undone" });
@@ -22,8 +22,10 @@ public sealed class KeyPageTests(SampleCluster sample)
             found => found.Record.Transaction == TransactionMarks.Aborted
         );
 
-        await using Tab tab = await sample.OpenAsync("topic?name=undone");
+        await using Tab committed = await sample.OpenAsync("topic?name=undone");
+        await using Tab tab = await sample.OpenAsync("topic?name=undone&isolation=read_uncommitted");
 
+        await Expect(committed.Page.GetByText("No records.")).ToBeVisibleAsync();
         await Expect(tab.Rows("Records")).ToContainTextAsync("Transaction aborted");
     }
 
@@ -55,6 +57,6 @@ public sealed class KeyPageTests(SampleCluster sample)
         await Expect(tab.Rows("Records")).ToHaveCountAsync(2);
 
         await tab.ClickAsync("Add partitions");
-        await tab.ShowsAsync("an existing key can be created again");
+        await tab.ShowsAsync("an existing key into a second partition");
     }
 }

@@ -11,7 +11,7 @@ namespace StreamCoord.Gateway.Http.Tests;
 public sealed class HttpDocumentTests
 {
     private const string JsonLine =
-        """A record: `{"key":"k","value":"v","headers":[{"name":"h","value":"x"}],"timestamp":1700000000000,"partition":0}`. """
+        """A record: `{"key":"k","value":"v","headers":[{"name":"h","value":"x"}],"timestamp":1700000000000}`. """
         + "All fields are optional; use `key_base64` and `value_base64` for bytes. Empty lines are skipped";
     private const string CsvLine =
         """A row, stored as JSON by column name: `{"id":"7","name":"pear"}`. The separator is a comma, semicolon, tab or bar""";
@@ -49,6 +49,16 @@ public sealed class HttpDocumentTests
 
             The search for names returns only suggestions, and leaves those groups out.
 
+            ## Transactions and readers
+
+            Pages, streams, lists, searches and exports have only committed records, and end at a partition's first open
+            transaction: a page reports that place as `last_stable_offset`. A search, export or copy waits 3 s for the transaction.
+            Then a search reports `is_partial`, and an export or copy fails with 503 before it begins.
+
+            With `isolation=read_uncommitted`, the other records appear too, with `"transaction":"aborted"` or `"pending"`. A
+            download of a value has that mark in the header `StreamCoord-Transaction`. The preview of one offset is always returned,
+            with its mark.
+
             ## Import files
 
             `records:import` stores one record per line:
@@ -62,6 +72,10 @@ public sealed class HttpDocumentTests
 
             Text is UTF-8 unless a byte order mark or `charset` says otherwise. It is stored as UTF-8 without the mark or line
             ending (LF or CR LF).
+
+            A JSON record stays in its `partition` if it has no key, or if its `partition_count`, which exports add, is the topic's.
+            Otherwise its key decides. The parameter `partition` overrides both. An import skips a record that is marked as
+            `aborted`, and refuses a `pending` one. An import or copy also refuses a record that is older than the `retention.ms`.
 
             A failure reports `detail`, `line`, the number `imported` and, if any were, `resume`. To continue without duplicates,
             fix the line and resend the whole file with that `resume` parameter.
@@ -80,7 +94,7 @@ public sealed class HttpDocumentTests
 
             The parameter `partition` or the ETag in `If-Match` names the partition. Otherwise, all partitions are asked, because
             clients' partitioners differ. A new key goes where Java's default partitioner puts it. A write reports the choice as
-            `partition_source`: `request`, `etag`, `existing_key` or `default_partitioner`. A condition covers only that partition.
+            `partition_source`: `request`, `etag`, `existing_key` or `default_partitioner`. `If-None-Match: *` covers all of them.
 
             | Status | Meaning |
             |---|---|
@@ -108,7 +122,7 @@ public sealed class HttpDocumentTests
               request's address. With authorization, only its creator can use it.
             - It shares groups with Kafka clients, using the classic protocol and the `range` assignor. It does not support KIP-848;
               an incompatible group returns 40903.
-            - It also reads uncommitted and aborted records, and ignores `fetch.min.bytes`.
+            - It reads only committed records, and ignores `fetch.min.bytes`.
             - With `auto.commit.enable` (the default), returned records are committed at the next read, rebalance or close. A manual
               commit names the last processed offset; the group stores the next.
 

@@ -137,9 +137,9 @@ public sealed class RecordImportTests
         Answer answer = await host.ImportAsync(
             "t",
             $$"""
-            {"key":"k\u00e4","value":"v\n","timestamp":1700000000000,"partition":1,"headers":{{Headers}}}
+            {"key":"k\u00e4","value":"v\n","timestamp":1700000000000,"partition":1,"partition_count":2,"headers":{{Headers}}}
 
-            {"key_base64":"/w==","value_base64":"AAE=","partition":1,"offset":5,"topic":"other"}
+            {"key_base64":"/w==","value_base64":"AAE=","partition":1,"partition_count":2,"offset":5,"topic":"other"}
             {"value":null,"partition":1}
             {"partition":1}
             """.ReplaceLineEndings("\r\n"),

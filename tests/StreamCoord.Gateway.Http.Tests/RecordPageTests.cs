@@ -35,7 +35,7 @@ public sealed class RecordPageTests
                 + """{"partition":0,"offset":1,"timestamp":1700000000001,"key_base64":"/w==","value_base64":"/gA=","headers":[]},"""
                 + """{"partition":0,"offset":2,"timestamp":1700000000002,"key":null,"value":null,"headers":[]},"""
                 + """{"partition":0,"offset":3,"timestamp":1700000000003,"key":"","value":"","headers":[]}"""
-                + """],"next_offset":4,"high_watermark":4}""",
+                + """],"next_offset":4,"high_watermark":4,"last_stable_offset":4}""",
             answer.Body
         );
     }

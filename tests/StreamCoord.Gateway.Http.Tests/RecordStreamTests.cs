@@ -271,7 +271,14 @@ public sealed class RecordStreamTests
         using var sent = new MemoryStream();
         using var ended = new CancellationTokenSource();
         var memory = new RequestMemory(RequestMemory.DefaultBytesMax, RequestMemory.DefaultPatience);
-        using var output = new StreamOutput(new StreamPosition(), PipeWriter.Create(sent), memory, TimeProvider.System, decoder: null);
+        using var output = new StreamOutput(
+            new StreamPosition(),
+            IsolationLevel.ReadCommitted,
+            PipeWriter.Create(sent),
+            memory,
+            TimeProvider.System,
+            decoder: null
+        );
         await output.CloseAsync("first", ended.Token);
         long length = sent.Length;
 

@@ -11,7 +11,20 @@ internal sealed class PartitionReads(IGrainFactory grains, TimeProvider time)
 
     /// <summary>Looks up the offset for a timestamp or one of <see cref="OffsetTimestamps"/>. Errors are returned in the reply.</summary>
     public Task<OffsetReply> FindOffsetAsync(TopicPartition partition, long timestamp, CancellationToken stop) =>
-        RunAsync(() => LeaderOf(partition).FindOffset(timestamp), reply => reply.Error, stop);
+        FindOffsetAsync(partition, timestamp, IsolationLevel.ReadUncommitted, stop);
+
+    /// <summary>Considers only the records that are visible at an isolation level.</summary>
+    public Task<OffsetReply> FindOffsetAsync(TopicPartition partition, long timestamp, IsolationLevel isolation, CancellationToken stop) =>
+        RunAsync(() => LeaderOf(partition).FindOffset(timestamp, isolation), reply => reply.Error, stop);
+
+    /// <summary>Returns the last stable offset or the high watermark.</summary>
+    /// <exception cref="OperationRefusedException">The lookup failed.</exception>
+    public async Task<Offset> RequireEndAsync(TopicPartition partition, IsolationLevel isolation, CancellationToken stop)
+    {
+        OffsetReply reply = await FindOffsetAsync(partition, OffsetTimestamps.Latest, isolation, stop);
+        OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
+        return reply.Offset;
+    }
 
     /// <summary>Looks up an offset and throws on error.</summary>
     /// <exception cref="OperationRefusedException">The lookup failed.</exception>

@@ -96,6 +96,10 @@ public sealed record TopicConfigDefinition(
         return legal ? null : $"'{value}' is not a valid value for {Name}, which takes {Accepted}.{(Acts ? "" : $" {Documentation}")}";
     }
 
+    /// <summary>The default for a topic with these configs. A key index makes it a store, whose keys must not vanish with age.</summary>
+    internal string DefaultFor(IReadOnlyDictionary<string, string> configs) =>
+        Name == TopicConfigs.RetentionMs && TopicConfigs.HasKeyIndex(configs) ? "-1" : Default;
+
     /// <summary>Normalizes a valid value for storage, removing the whitespace and case differences that Kafka ignores.</summary>
     public string Clean(string value) =>
         Type switch

@@ -129,7 +129,13 @@ public static class TopicConfigs
         ),
         Words(RemoteStorageEnable, TopicConfigType.Boolean, "false", [], "Uploads the records to the tier."),
         Long(RetentionBytes, -1, long.MinValue, Unlimited, "The log size to retain; negative for no limit."),
-        Long(RetentionMs, 604_800_000, -1, Unlimited, "How long to retain segments; -1 for no limit."),
+        Long(
+            RetentionMs,
+            604_800_000,
+            -1,
+            Unlimited,
+            "How long to retain segments; -1 for no limit, which is the default with a key index."
+        ),
         Int(SegmentBytes, 1_073_741_824, 14, int.MaxValue, "The maximum segment size."),
         Int(SegmentIndexBytes, 10_485_760, 4, int.MaxValue, "The index size that rolls a segment."),
         Long(SegmentJitterMs, 0, 0, Unlimited, "The maximum random jitter subtracted from segment.ms."),
@@ -211,7 +217,7 @@ public static class TopicConfigs
 
     /// <summary>The value set for the topic, or the default.</summary>
     public static string Value(IReadOnlyDictionary<string, string> configs, string name) =>
-        configs.TryGetValue(name, out string? value) ? value : ByName[name].Default;
+        configs.TryGetValue(name, out string? value) ? value : ByName[name].DefaultFor(configs);
 
     /// <summary>True if the topic promises each key's newest record, so that its records must not be deleted by offset.</summary>
     public static bool IsOnlyCompacted(IReadOnlyDictionary<string, string> configs) =>

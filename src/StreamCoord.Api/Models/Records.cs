@@ -61,12 +61,19 @@ public static class TransactionMarks
 
     /// <summary>Its transaction, or an earlier one in its partition, is still open. It may turn out to be aborted.</summary>
     public const string Pending = "pending";
+
+    /// <summary>The value of the parameter <c>isolation</c> that requests such records.</summary>
+    public const string Isolation = "read_uncommitted";
 }
 
 /// <summary>Records of several partitions, merged by time.</summary>
 /// <param name="Next">The cursor of the next page; null after the last record.</param>
 /// <param name="Written">The sum of the end offsets. Its growth counts the records that have arrived.</param>
-public sealed record RecordList(IReadOnlyList<RecordPreview> Records, string? Next, long Written);
+public sealed record RecordList(IReadOnlyList<RecordPreview> Records, string? Next, long Written)
+{
+    /// <summary>The offsets that are not listed because they follow the first record of an open transaction.</summary>
+    public long Withheld { get; init; }
+}
 
 /// <summary>One record and its readers.</summary>
 /// <param name="Groups">The groups that have committed an offset in its partition.</param>
@@ -88,6 +95,9 @@ public sealed record SearchProgress(long Searched, long Remaining, string Covere
 {
     /// <summary>The response header with which an export says that it leaves out records that might match.</summary>
     public const string OmissionHeader = "StreamCoord-Omitted";
+
+    /// <summary>Whether records that might match were left out. <see cref="Warnings"/> says which.</summary>
+    public bool IsPartial { get; init; }
 
     /// <summary>The offsets that a key index has ruled out without reading them. They count as searched records.</summary>
     public long Skipped { get; init; }

@@ -11,7 +11,10 @@ internal sealed record Decoding(string? Mode, string? KeyFormat = null, string? 
 /// <summary>A page of records. Its start is text as the user typed it, which the server checks.</summary>
 internal sealed record RecordWindow(long Limit, string? Order = null, string? Partition = null, string? Offset = null, string? At = null)
 {
-    public QueryParameter[] Parameters => [("limit", Limit), ("order", Order), ("partition", Partition), ("offset", Offset), ("at", At)];
+    public string? Isolation { get; init; }
+
+    public QueryParameter[] Parameters =>
+        [("limit", Limit), ("order", Order), ("partition", Partition), ("offset", Offset), ("at", At), ("isolation", Isolation)];
 }
 
 /// <summary>How the server encodes a key or a value that it writes.</summary>

@@ -18,7 +18,8 @@ internal sealed record RecordSelection(
     string? FromOffset = null,
     string? ToOffset = null,
     string? KeyFormat = null,
-    string? ValueFormat = null
+    string? ValueFormat = null,
+    string? Isolation = null
 )
 {
     public QueryParameter[] Parameters =>
@@ -35,6 +36,7 @@ internal sealed record RecordSelection(
             QueryParameter.EvenIfEmpty("to_offset", ToOffset),
             QueryParameter.EvenIfEmpty("key_format", KeyFormat),
             QueryParameter.EvenIfEmpty("value_format", ValueFormat),
+            ("isolation", Isolation),
         ];
 
     public static RecordSelection FromQuery(string query)
@@ -52,7 +54,8 @@ internal sealed record RecordSelection(
             values["from_offset"],
             values["to_offset"],
             values["key_format"],
-            values["value_format"]
+            values["value_format"],
+            values["isolation"]
         );
     }
 

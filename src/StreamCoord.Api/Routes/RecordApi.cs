@@ -20,25 +20,33 @@ internal static class RecordApi
         int? maxBytes = null,
         int? maxWaitMs = null,
         string? topicId = null,
-        Decoding? decoding = null
+        Decoding? decoding = null,
+        string? isolation = null
     ) =>
         new(
             Get,
             $"/v1/topics/{topic}/partitions/{partition}/records",
-            [("offset", offset), ("max_bytes", maxBytes), ("max_wait_ms", maxWaitMs), ("topic_id", topicId), .. decoding?.Parameters ?? []]
+            [
+                ("offset", offset),
+                ("max_bytes", maxBytes),
+                ("max_wait_ms", maxWaitMs),
+                ("topic_id", topicId),
+                ("isolation", isolation),
+                .. decoding?.Parameters ?? [],
+            ]
         );
 
     public static ApiRoute<RecordDetail> Describe(string topic, long partition, long offset, Decoding decoding, int valueBytes) =>
         new(Get, $"/v1/topics/{topic}/partitions/{partition}/records/{offset}", [.. decoding.Parameters, ("value_bytes", valueBytes)]);
 
-    public static ApiRoute Value(string topic, long partition, long offset) =>
-        new(Get, $"/v1/topics/{topic}/partitions/{partition}/records/{offset}/value");
+    public static ApiRoute Value(string topic, long partition, long offset, string? isolation = null) =>
+        new(Get, $"/v1/topics/{topic}/partitions/{partition}/records/{offset}/value", ("isolation", isolation));
 
-    public static ApiRoute Stream(string topic, string from, Decoding decoding) =>
-        new(Get, $"/v1/topics/{topic}/records:stream", [("from", from), .. decoding.Parameters]);
+    public static ApiRoute Stream(string topic, string from, Decoding decoding, string? isolation = null) =>
+        new(Get, $"/v1/topics/{topic}/records:stream", [("from", from), ("isolation", isolation), .. decoding.Parameters]);
 
-    public static ApiRoute StreamFromPosition(string topic, Decoding decoding) =>
-        new(Post, $"/v1/topics/{topic}/records:stream", [("after_loss", "continue"), .. decoding.Parameters]);
+    public static ApiRoute StreamFromPosition(string topic, Decoding decoding, string? isolation = null) =>
+        new(Post, $"/v1/topics/{topic}/records:stream", [("after_loss", "continue"), ("isolation", isolation), .. decoding.Parameters]);
 
     public static ApiRoute Search(
         RecordSelection selection,

@@ -3,6 +3,7 @@ using System.Globalization;
 using System.Net.Http.Headers;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 
@@ -57,7 +58,9 @@ internal static class BenchCommands
             long from = await TopicCommands.FindOffsetAsync(call, topic, partition, "earliest");
             while (from < end && records < call.Value(Records))
             {
-                JsonNode page = await call.SendAsync(RecordApi.Fetch(topic, partition, from, maxBytes: 16 * 1024 * 1024));
+                JsonNode page = await call.SendAsync(
+                    RecordApi.Fetch(topic, partition, from, maxBytes: 16 * 1024 * 1024, isolation: TransactionMarks.Isolation)
+                );
                 foreach (JsonNode? record in page["records"]!.AsArray())
                 {
                     records++;

@@ -1,7 +1,9 @@
 using System.CommandLine;
 using System.Globalization;
+using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
 using StreamCoord.Cli.Output;
@@ -59,6 +61,11 @@ internal static class ConsumeCommand
         Description = "Print what has a schema in Avro's or Protobuf's own JSON. See also --readable.",
     };
 
+    public static readonly Option<bool> Uncommitted = new("--uncommitted")
+    {
+        Description = "Include the records of aborted and open transactions, marked as aborted or pending.",
+    };
+
     public static Command Create() =>
         new("consume", "Print records as they arrive, until Ctrl-C.")
         {
@@ -76,6 +83,7 @@ internal static class ConsumeCommand
             PrintOffset,
             PrintTimestamp,
             Decode,
+            Uncommitted,
             FormatOptions.Readable,
             FormatOptions.Key,
             FormatOptions.Value,
@@ -85,6 +93,7 @@ internal static class ConsumeCommand
     {
         RecordSourceOptions options = SourceOf(call);
         Action<JsonNode> print = PrinterOf(call);
+        Dictionary<string, int> partitionCounts = [];
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
         int timeoutMs = int.CreateSaturating(call.Value(TimeoutMs) ?? Timeout.Infinite);
         stop.CancelAfter(timeoutMs);
@@ -92,6 +101,13 @@ internal static class ConsumeCommand
         {
             await foreach (JsonNode record in RecordSource.Open(call, options, call.Value(MaxMessages) ?? long.MaxValue, stop.Token))
             {
+                if (call.IsJson && (string)record["topic"]! is var topic)
+                {
+                    // By this, 'produce --json' decides whether the record keeps its partition.
+                    record["partition_count"] = partitionCounts.TryGetValue(topic, out int count)
+                        ? count
+                        : partitionCounts[topic] = (await TopicCommands.ListPartitionsAsync(call, topic)).Count();
+                }
                 print(record);
                 stop.CancelAfter(timeoutMs);
             }
@@ -112,6 +128,8 @@ internal static class ConsumeCommand
             call.Value(FormatOptions.Key),
             call.Value(FormatOptions.Value)
         );
+
+    public static string? IsolationOf(Invocation call) => call.Value(Uncommitted) ? TransactionMarks.Isolation : null;
 
     private static RecordSourceOptions SourceOf(Invocation call)
     {
@@ -134,13 +152,18 @@ internal static class ConsumeCommand
         {
             throw CliException.Usage("--offset needs --partition for an absolute offset, because offsets are per partition.");
         }
+        if (call.Value(Group) is not null && call.Value(Uncommitted))
+        {
+            throw CliException.Usage("A group reads only committed records: leave out --uncommitted or --group.");
+        }
         return new RecordSourceOptions(
             call.Value(Topics),
             call.Value(Group),
             call.Value(Partition),
             offset ?? (call.Value(FromBeginning) || call.Value(ToEnd) ? "earliest" : "latest"),
             call.Value(ToEnd),
-            DecodingOf(call)
+            DecodingOf(call),
+            IsolationOf(call)
         );
     }
 
@@ -167,6 +190,10 @@ internal static class ConsumeCommand
         var format = RecordFormat.Parse(places);
         return record =>
         {
+            if (record["transaction"] is { } mark)
+            {
+                call.Terminal.WriteBytes(Encoding.UTF8.GetBytes($"[{mark}] "));
+            }
             format.Print(record, call.Terminal);
             if ((record["value_readable"]?["problem"] ?? record["key_readable"]?["problem"]) is { } problem)
             {

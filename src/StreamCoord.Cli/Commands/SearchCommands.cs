@@ -53,6 +53,7 @@ internal static class SearchCommands
                     Topics,
                     MaxMessages,
                     Newest,
+                    ConsumeCommand.Uncommitted,
                     FormatOptions.Readable,
                 }
             ),
@@ -62,7 +63,13 @@ internal static class SearchCommands
     public static (Command, CommandLine.CommandAction) Export() =>
         (
             WithConditions(
-                new Command("export", "Print a topic's matching records as JSON lines or CSV.") { Source, Format, FormatOptions.Readable }
+                new Command("export", "Print a topic's matching records as JSON lines or CSV.")
+                {
+                    Source,
+                    Format,
+                    ConsumeCommand.Uncommitted,
+                    FormatOptions.Readable,
+                }
             ),
             ExportAsync
         );
@@ -99,7 +106,10 @@ internal static class SearchCommands
     private static async Task<int> SearchAsync(Invocation call)
     {
         ApiRoute route = RecordApi.Search(
-            SelectionOf(call, call.Value(Topics)),
+            SelectionOf(call, call.Value(Topics)) with
+            {
+                Isolation = ConsumeCommand.IsolationOf(call),
+            },
             limit: call.Value(MaxMessages) ?? int.MaxValue,
             order: call.Value(Newest) ? "newest" : null,
             decode: !call.IsJson || FormatOptions.IsReadable(call) ? Decoding.Readable : null
@@ -125,7 +135,7 @@ internal static class SearchCommands
         }
         call.Terminal.Note($"{found} found in {Counted.Of(progress?.Searched ?? 0, "record")}.");
         Warn(call, progress?.Warnings ?? []);
-        return ExitCodes.Done;
+        return progress?.IsPartial == true ? ExitCodes.Refused : ExitCodes.Done;
     }
 
     private static string LineOf(RecordPreview hit) =>
@@ -149,7 +159,10 @@ internal static class SearchCommands
     private static async Task<int> ExportAsync(Invocation call)
     {
         ApiRoute route = RecordApi.Export(
-            SelectionOf(call, call.Value(Source)),
+            SelectionOf(call, call.Value(Source)) with
+            {
+                Isolation = ConsumeCommand.IsolationOf(call),
+            },
             call.Value(Format) ?? "ndjson",
             FormatOptions.IsReadable(call) ? Decoding.Readable : null
         );
@@ -157,7 +170,7 @@ internal static class SearchCommands
         await using Stream body = await response.Content.ReadAsStreamAsync(call.Stop);
         await body.CopyToAsync(call.Terminal.Bytes, call.Stop);
         Warn(call, response.Headers.TryGetValues(SearchProgress.OmissionHeader, out IEnumerable<string>? omissions) ? [.. omissions] : []);
-        return ExitCodes.Done;
+        return omissions is null ? ExitCodes.Done : ExitCodes.Refused;
     }
 
     private static async Task<int> CopyAsync(Invocation call)
@@ -165,6 +178,6 @@ internal static class SearchCommands
         CopyResult result = await call.SendAsync(RecordApi.Copy(SelectionOf(call, call.Value(Source)), call.Value(Target)));
         call.Print(result, $"Records copied to '{call.Value(Target)}': {result.Copied}.");
         Warn(call, result.Warnings);
-        return ExitCodes.Done;
+        return result.Undecoded == 0 ? ExitCodes.Done : ExitCodes.Refused;
     }
 }

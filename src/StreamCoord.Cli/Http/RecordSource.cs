@@ -13,6 +13,7 @@ namespace StreamCoord.Cli.Http;
 internal static class RecordSource
 {
     private const int PageWaitMs = 10_000;
+    private const int TransactionWaitMs = 3_000;
     private const int MergedRecordsMax = 1_000;
 
     /// <summary>Yields records in the /v1 format with the topic name added, until it is cancelled or reaches a limit.</summary>
@@ -57,9 +58,9 @@ internal static class RecordSource
     {
         // A position is sent as the body, because it may be too long for a URL or header.
         using HttpRequestMessage request = options.From is "earliest" or "latest"
-            ? RecordApi.Stream(topic, options.From, options.Decoding).ToRequest()
+            ? RecordApi.Stream(topic, options.From, options.Decoding, options.Isolation).ToRequest()
             : RecordApi
-                .StreamFromPosition(topic, options.Decoding)
+                .StreamFromPosition(topic, options.Decoding, options.Isolation)
                 .ToRequest(new StringContent(await PositionOfAsync(call, topic, options.From), Encoding.ASCII, "text/plain"));
         await foreach (SseItem<string> item in call.Gateway.StreamAsync(request, stop))
         {
@@ -107,6 +108,11 @@ internal static class RecordSource
     )
     {
         long from = await FindStartAsync(call, topic, partition, options.From);
+        if (options is { From: "latest", Isolation: null })
+        {
+            // A transaction that is open now is read whole if it commits.
+            from = Math.Min(from, (long?)(await call.SendAsync(RecordApi.Fetch(topic, partition, from, 1)))["last_stable_offset"] ?? from);
+        }
         string? topicId = null;
         while (true)
         {
@@ -126,6 +132,7 @@ internal static class RecordSource
         [EnumeratorCancellation] CancellationToken stop
     )
     {
+        List<string> withheld = [];
         foreach (string topic in options.Topics)
         {
             string? topicId = null;
@@ -134,7 +141,13 @@ internal static class RecordSource
                 long end = await TopicCommands.FindOffsetAsync(call, topic, partition, "latest");
                 for (long from = await FindStartAsync(call, topic, partition, options.From); from < end; )
                 {
-                    JsonNode page = await ReadPageAsync(call, options, (topic, topicId), partition, from, 0, stop);
+                    int waitMs = withheld.Count == 0 ? TransactionWaitMs : 0;
+                    JsonNode page = await ReadPageAsync(call, options, (topic, topicId), partition, from, waitMs, stop);
+                    if ((long)page["next_offset"]! == from)
+                    {
+                        withheld.Add($"{topic}:{partition} from offset {from}");
+                        break;
+                    }
                     topicId ??= (string?)page["topic_id"];
                     foreach (JsonNode? record in page["records"]!.AsArray().Where(record => (long)record!["offset"]! < end))
                     {
@@ -143,6 +156,14 @@ internal static class RecordSource
                     from = (long)page["next_offset"]!;
                 }
             }
+        }
+        if (withheld.Count > 0)
+        {
+            throw new CliException(
+                ExitCodes.Refused,
+                $"Records are missing, because they wait for an open transaction: {string.Join(", ", withheld)}. "
+                    + "Retry when it has ended, or add --uncommitted."
+            );
         }
     }
 
@@ -156,7 +177,15 @@ internal static class RecordSource
         CancellationToken stop
     ) =>
         call.Gateway.SendAsync(
-            RecordApi.Fetch(topic.Name, partition, from, maxWaitMs: waitMs, topicId: topic.Id, decoding: options.Decoding),
+            RecordApi.Fetch(
+                topic.Name,
+                partition,
+                from,
+                maxWaitMs: waitMs,
+                topicId: topic.Id,
+                decoding: options.Decoding,
+                isolation: options.Isolation
+            ),
             stop
         );
 

@@ -12,11 +12,13 @@ namespace StreamCoord.Cli.Http;
 /// </param>
 /// <param name="ToEnd">Whether to stop at the end offset that each partition has when reading of it starts.</param>
 /// <param name="Decoding">How to decode keys and values.</param>
+/// <param name="Isolation">The isolation level; null for committed records.</param>
 internal sealed record RecordSourceOptions(
     IReadOnlyList<string> Topics,
     string? Group,
     int? Partition,
     string From,
     bool ToEnd,
-    Decoding Decoding
+    Decoding Decoding,
+    string? Isolation
 );

@@ -37,6 +37,9 @@ public readonly struct ConsumedRecord
     /// <summary>The value; null for a tombstone.</summary>
     public ReadOnlyMemory<byte>? Value => _record.Value;
 
+    /// <summary>Marks the records that only a consumer with <see cref="IsolationLevel.ReadUncommitted"/> gets.</summary>
+    public TransactionOutcome Transaction { get; internal init; }
+
     /// <summary>The number of headers.</summary>
     public int HeaderCount => _record.HeaderCount;
 

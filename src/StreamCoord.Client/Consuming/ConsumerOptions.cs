@@ -38,11 +38,23 @@ public sealed class ConsumerOptions
     /// <summary>The server-side assignor: <c>uniform</c> or <c>range</c>; null for the server's default.</summary>
     public string? Assignor { get; set; }
 
-    /// <summary>Where to start if there is no committed offset. Default <see cref="OffsetReset.Latest"/>, as in Kafka.</summary>
-    public OffsetReset OffsetReset { get; set; } = OffsetReset.Latest;
+    /// <summary>
+    /// Where to start if there is no committed offset, or the partition does not have that offset any more. If it is not set, a consumer
+    /// starts at <see cref="OffsetReset.Latest"/>, as in Kafka, but continues after a lost offset at the oldest record, to skip none.
+    /// </summary>
+    public OffsetReset OffsetReset
+    {
+        get => ChosenReset ?? OffsetReset.Latest;
+        set => ChosenReset = value;
+    }
 
-    /// <summary>The isolation level. Default <see cref="IsolationLevel.ReadUncommitted"/>, as in Kafka.</summary>
-    public IsolationLevel Isolation { get; set; } = IsolationLevel.ReadUncommitted;
+    internal OffsetReset? ChosenReset { get; private set; }
+
+    /// <summary>
+    /// The isolation level. Default <see cref="IsolationLevel.ReadCommitted"/>. The other also returns the records of aborted and open
+    /// transactions, marked by <see cref="ConsumedRecord.Transaction"/>.
+    /// </summary>
+    public IsolationLevel Isolation { get; set; } = IsolationLevel.ReadCommitted;
 
     /// <summary>
     /// Enables auto-commit: processed offsets are committed periodically, before partitions are revoked and when the consumer closes. A

@@ -116,8 +116,11 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
         calls.RequireServer();
         try
         {
-            Task<FetchReply> fetch = leader.Fetch(new FetchRequest(from, options.FetchBytes, options.FetchWaitMs, options.Isolation));
-            return await calls.AttemptAsync(fetch, options.FetchWaitMs, stop).ConfigureAwait(false);
+            return await TransactionOutcomes
+                .FetchAsync(new FetchRequest(from, options.FetchBytes, options.FetchWaitMs, options.Isolation), async request =>
+                    await calls.AttemptAsync(leader.Fetch(request), options.FetchWaitMs, stop).ConfigureAwait(false)
+                )
+                .ConfigureAwait(false);
         }
         catch (Exception failure) when (GrainFailures.IsTransient(failure))
         {
@@ -150,7 +153,14 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
         }
         else
         {
-            cursor.Add(new Prefetched(reply.Data, reply.Aborted) { ResetTo = resetTo, TopicId = reply.TopicId });
+            cursor.Add(
+                new Prefetched(reply.Data, reply.Aborted)
+                {
+                    ResetTo = resetTo,
+                    TopicId = reply.TopicId,
+                    LastStable = reply.LastStableOffset,
+                }
+            );
         }
         return end;
     }
@@ -163,11 +173,13 @@ internal sealed class FetchLoop(ConsumerOptions options, GrainCalls calls, ILogg
         }
         return await FindAsync(
                 cursor.Partition,
-                options.OffsetReset == OffsetReset.Earliest ? OffsetTimestamps.Earliest : OffsetTimestamps.Latest,
+                wanted == Offset.None || options.ChosenReset is not null ? StartOf(options.OffsetReset) : OffsetTimestamps.Earliest,
                 cursor.Stopped
             )
             .ConfigureAwait(false);
     }
+
+    private static long StartOf(OffsetReset reset) => reset == OffsetReset.Earliest ? OffsetTimestamps.Earliest : OffsetTimestamps.Latest;
 
     /// <summary>Finds the offset for a timestamp or one of <see cref="OffsetTimestamps"/>. Waits indefinitely for a leader.</summary>
     public async Task<Offset> FindAsync(TopicPartition partition, long timestampMs, CancellationToken stop) =>

@@ -11,7 +11,7 @@ internal sealed class FetchedRecords(TopicPartition partition, Prefetched fetche
     : IDisposable
 {
     private readonly Offset _from = from;
-    private readonly CommittedFilter? _filter = isolation == IsolationLevel.ReadCommitted ? new CommittedFilter(fetched.Aborted) : null;
+    private readonly TransactionOutcomes _outcomes = new(fetched.Aborted, fetched.LastStable, isolation);
     private RecordCursor? _batch;
     private int _atBytes;
 
@@ -38,7 +38,7 @@ internal sealed class FetchedRecords(TopicPartition partition, Prefetched fetche
                 if (slice.Offset >= _from)
                 {
                     (Next, Count) = (slice.Offset + 1, Count + 1);
-                    record = new ConsumedRecord(partition, slice);
+                    record = new ConsumedRecord(partition, slice) { Transaction = _outcomes.Current };
                     return true;
                 }
             }
@@ -81,8 +81,7 @@ internal sealed class FetchedRecords(TopicPartition partition, Prefetched fetche
         while (sequence.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> bytes))
         {
             int startBytes = _atBytes + sequence.ConsumedBytes - header.SizeBytes;
-            bool isDropped = _filter is { } filter && filter.IsDropped(header, bytes);
-            if (header.NextOffset > _from && !isDropped && !header.IsControl)
+            if (_outcomes.Shows(header, bytes) && header.NextOffset > _from)
             {
                 (_atBytes, Epoch) = (startBytes + header.SizeBytes, header.LeaderEpoch);
                 _batch = new RecordCursor(fetched.Data.Bytes.Slice(startBytes, header.SizeBytes));

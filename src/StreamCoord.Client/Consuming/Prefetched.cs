@@ -4,12 +4,15 @@ namespace StreamCoord.Client.Consuming;
 
 /// <summary>The data or error of one fetch from a partition. Owns the memory.</summary>
 /// <param name="Data">Whole batches.</param>
-/// <param name="Aborted">For read_committed: the aborted transactions with records in these batches.</param>
+/// <param name="Aborted">The aborted transactions with records in these batches.</param>
 /// <param name="Failure">The error that ended fetching; null if there are batches.</param>
 internal sealed record Prefetched(RecordData Data, IReadOnlyList<AbortedTransaction> Aborted, StreamCoordException? Failure = null)
 {
     /// <summary>The offset that the position was reset to before this fetch; <see cref="Offset.None"/> if there was no reset.</summary>
     public Offset ResetTo { get; init; } = Offset.None;
+
+    /// <summary>The partition's last stable offset when the batches were fetched.</summary>
+    public Offset LastStable { get; init; } = new(long.MaxValue);
 
     /// <summary>The topic that the batches are from; null from an older silo.</summary>
     public TopicId? TopicId { get; init; }

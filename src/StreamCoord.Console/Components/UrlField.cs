@@ -19,6 +19,9 @@ public sealed record UrlField(string Name, string Label, string? Example = null)
 
     internal static string[] Formats { get; } = ["auto", .. ReadablePreview.Formats];
 
+    internal static UrlField Isolation { get; } =
+        new("isolation", "Isolation") { Choices = ["read_committed", TransactionMarks.Isolation] };
+
     /// <summary>Creates a time field.</summary>
     public static UrlField Time(string name, string label) => new(name, label, "14:05 or 2026-01-31 14:05") { IsTime = true };
 }

@@ -51,7 +51,7 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
 
     /// <summary>Writes a selection as a query string, with the formats that this page has chosen.</summary>
     public string Conditions(RecordSelection selection) =>
-        (selection with { KeyFormat = Readable.KeyFormat, ValueFormat = Readable.ValueFormat }).ToQuery();
+        (selection with { KeyFormat = Readable.KeyFormat, ValueFormat = Readable.ValueFormat, Isolation = this["isolation"] }).ToQuery();
 
     /// <summary>The route of a record, with as much of it as can be edited.</summary>
     public ApiRoute<RecordDetail> RouteOf(string topic, long partition, long offset) =>

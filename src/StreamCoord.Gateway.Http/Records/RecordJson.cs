@@ -16,8 +16,24 @@ internal static class RecordJson
     public static void Write(Utf8JsonWriter writer, int partition, scoped in RecordView record, string? transaction = null) =>
         Write(writer, partition, record.Offset, record.TimestampMs, record.Key, record.Value, record.Headers, transaction: transaction);
 
-    public static void Write(Utf8JsonWriter writer, int partition, in RecordSlice record, TopicDecoder? decoder = null) =>
-        Write(writer, partition, record.Offset, record.TimestampMs, BytesOf(record.Key), BytesOf(record.Value), record.Headers, decoder);
+    public static void Write(
+        Utf8JsonWriter writer,
+        int partition,
+        in RecordSlice record,
+        TopicDecoder? decoder = null,
+        string? transaction = null
+    ) =>
+        Write(
+            writer,
+            partition,
+            record.Offset,
+            record.TimestampMs,
+            BytesOf(record.Key),
+            BytesOf(record.Value),
+            record.Headers,
+            decoder,
+            transaction
+        );
 
     /// <summary>Writes a possibly large record, with its key and value in chunks.</summary>
     /// <param name="writer">The JSON writer.</param>
@@ -27,6 +43,7 @@ internal static class RecordJson
     /// <param name="topic">The topic to name in the record, if any.</param>
     /// <param name="decoder">Adds the decoded key and value, if set.</param>
     /// <param name="transaction">One of <see cref="Api.Models.TransactionMarks"/>, if the record is not committed.</param>
+    /// <param name="partitionCount">The number of the named topic's partitions, by which an import places the record.</param>
     public static async ValueTask WriteAsync(
         Utf8JsonWriter writer,
         int partition,
@@ -34,13 +51,18 @@ internal static class RecordJson
         Func<ValueTask> sendAsync,
         string? topic = null,
         TopicDecoder? decoder = null,
-        string? transaction = null
+        string? transaction = null,
+        int partitionCount = 0
     )
     {
         WriteStart(writer, partition, record.Offset, record.TimestampMs);
         if (topic is not null)
         {
             writer.WriteString("topic", topic);
+        }
+        if (partitionCount > 0)
+        {
+            writer.WriteNumber("partition_count", partitionCount);
         }
         if (transaction is not null)
         {

@@ -60,10 +60,11 @@ internal static class RecordRoutes
             new ApiParameter("max_bytes", "query", "Approximate limit: 1 to 16777216, default 1048576. At least one batch is read."),
             new ApiParameter("max_wait_ms", "query", "Time to wait for records: 0 (default) to 30000."),
             ExpectedTopicId.Parameter,
+            ReadIsolation.Parameter,
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
-            new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark, topic_id.")
+            new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark, last_stable_offset, topic_id.")
         );
         routes.MapModel(
             "DELETE",
@@ -92,6 +93,7 @@ internal static class RecordRoutes
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
             ExpectedTopicId.Parameter,
+            ReadIsolation.Parameter,
             ReusedOffsets.Parameter,
             new ApiParameter("Last-Event-ID", "header", "The event id to resume after."),
             events
@@ -108,6 +110,7 @@ internal static class RecordRoutes
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
             ExpectedTopicId.Parameter,
+            ReadIsolation.Parameter,
             ReusedOffsets.Parameter,
             new ApiBody(["text/plain"], "The event id to resume after."),
             events
@@ -170,6 +173,7 @@ internal static class RecordRoutes
             new ApiParameter("cursor", "query", "'next' of the previous page, with the same order and partition."),
             new ApiParameter("limit", "query", "The page size: 1 to 1000, default 50."),
             new ApiParameter("offset", "query", "The offset to start at in each partition."),
+            ReadIsolation.Parameter,
             ValueBytes,
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
@@ -193,6 +197,7 @@ internal static class RecordRoutes
             Tag,
             "Download a record's value",
             Read,
+            ReadIsolation.Parameter,
             new ApiParameter("Range", "header", "One range of bytes."),
             new ApiAnswer(StatusCodes.Status200OK, "application/octet-stream", "The value; empty if it is null. A range gets status 206.")
         );
@@ -210,6 +215,7 @@ internal static class RecordRoutes
                 new CallerNeeded(),
                 RecordTransfer.Out,
                 .. RecordScans.Parameters,
+                ReadIsolation.Parameter,
                 new ApiParameter("cursor", "query", "'next' of a progress event, to continue with the same conditions."),
                 new ApiParameter("limit", "query", "Stop after this many hits; default 500."),
                 new ApiParameter("order", "query", "oldest (the default), partition by partition; or newest first, in one topic."),
@@ -232,6 +238,7 @@ internal static class RecordRoutes
                 new CallerNeeded(),
                 RecordTransfer.Out,
                 .. RecordScans.Parameters,
+                ReadIsolation.Parameter,
                 new ApiParameter("format", "query", "ndjson (the default), which records:import accepts, or csv."),
                 RecordDecoder.Parameter,
                 new ApiAnswer(

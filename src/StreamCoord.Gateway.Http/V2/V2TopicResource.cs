@@ -29,7 +29,7 @@ internal sealed class V2TopicResource(IGrainFactory grains, PartitionReads reads
     {
         TopicDescription topic = await DescribeAsync(context);
         IReadOnlyDictionary<string, string> set = context.Complete(topic).Configs;
-        var configs = TopicConfigs.All.ToDictionary(config => config.Name, config => set.GetValueOrDefault(config.Name) ?? config.Default);
+        var configs = TopicConfigs.All.ToDictionary(config => config.Name, config => TopicConfigs.Value(set, config.Name));
         await AnswerAsync(context, new V2Topic(topic.Name, configs, [.. topic.Partitions.Select(ModelOf)]));
     }
 

@@ -154,7 +154,9 @@ internal sealed class CreateTopicsHandler(IGrainFactory grains, TopicChanges cha
                 .. TopicConfigs.All.Select(definition => new CreateTopicsResponse.CreatableTopicConfigs
                 {
                     Name = definition.Name,
-                    Value = topic.Configs.GetValueOrDefault(definition.Name) ?? settings.Current.ValueOf(definition) ?? definition.Default,
+                    Value = topic.Configs.GetValueOrDefault(definition.Name)
+                        ?? settings.Current.ValueOf(definition)
+                        ?? definition.DefaultFor(topic.Configs),
                     ConfigSource = (sbyte)(
                         topic.Configs.ContainsKey(definition.Name)
                             ? ConfigSource.Topic

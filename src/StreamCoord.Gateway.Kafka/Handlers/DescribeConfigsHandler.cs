@@ -132,12 +132,12 @@ internal sealed class DescribeConfigsHandler(
         return new ConfigAnswer
         {
             Name = definition.Name,
-            Value = own ?? (inherits ? settings.Current.ValueOf(definition) : null) ?? definition.Default,
+            Value = own ?? (inherits ? settings.Current.ValueOf(definition) : null) ?? definition.DefaultFor(topic.Configs),
             ReadOnly = isInternal && (!definition.IsForInternalTopics || topic.Name == IZNodeTreeGrain.TreeName),
             ConfigType = (sbyte)definition.Type,
         }.With(
             own is null ? inherited : [new SetConfig(definition.Name, own, ConfigSource.Topic), .. inherited],
-            definition.Default,
+            definition.DefaultFor(topic.Configs),
             definition.Documentation,
             request,
             definition.DefaultName

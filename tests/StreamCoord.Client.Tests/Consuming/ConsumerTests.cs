@@ -180,6 +180,10 @@ public sealed class ConsumerTests(OutsideFixture outside)
         await latest.SeekToTimeAsync(new TopicPartition(topic, 0), 1_700_000_000_006, Stop);
         Assert.Equal(6, (await latest.TakeAsync(1))[0].Offset.Value);
 
+        // By default, a consumer whose position was deleted skips no record that is left.
+        latest.Seek(new TopicPartition(topic, 0), Offset.Zero);
+        Assert.Equal(4, (await latest.TakeAsync(1))[0].Offset.Value);
+
         await using Consumer none = outside.Client.CreateConsumer(
             new ConsumerOptions { Partitions = [new(topic, 0)], OffsetReset = OffsetReset.None }
         );

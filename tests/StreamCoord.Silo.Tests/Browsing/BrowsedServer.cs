@@ -22,6 +22,8 @@ public sealed class BrowsedServer : IAsyncLifetime
                 ["Authorization:AllowIfNoAcl"] = "false",
                 ["Authorization:SuperUsers"] = "User:ANONYMOUS",
                 ["Orleans:TrustNetwork"] = "true",
+                // The tests import timestamps of 1970.
+                ["Topics:Defaults"] = "log.retention.ms=-1",
             },
         };
 

@@ -201,6 +201,7 @@ public sealed class KeyRouteTests(BrowsedServer server) : IClassFixture<BrowsedS
                 key = "plain",
                 value = "v",
                 partition = 0,
+                partition_count = 3,
             }
         );
 
@@ -308,6 +309,7 @@ public sealed class KeyRouteTests(BrowsedServer server) : IClassFixture<BrowsedS
                     key_base64 = i % 333 < 2 ? keys[i % 5] : "other"u8.ToArray(),
                     value = $"v{i}",
                     partition = i % 2,
+                    partition_count = 3,
                     timestamp = now + i,
                 }),
             ];

@@ -25,6 +25,24 @@ internal static class ImportErrors
                 + $"Add keys by using JSON lines or the CLI's --key-separator."
         );
 
+    /// <summary>A record that is older than the topic's retention.</summary>
+    public static GatewayError Expired(long timestampMs, ImportTarget target) =>
+        GatewayErrors.InvalidRequest(
+            string.Create(
+                CultureInfo.InvariantCulture,
+                $"The record is from {DateTimeOffset.FromUnixTimeMilliseconds(timestampMs):u}, so the retention.ms={target.RetentionMs} "
+                    + $"of '{target.Topic}' would delete it. Raise that setting first: "
+                    + $"streamcoord topics alter {target.Topic} --config retention.ms=-1 keeps all records."
+            )
+        );
+
+    /// <summary>A record whose transaction was open when it was saved.</summary>
+    public static GatewayError Pending() =>
+        GatewayErrors.InvalidRequest(
+            "The record's transaction was pending when it was saved, and may have been aborted. Export the records again. "
+                + "Or remove the line, or its member 'transaction' if you know that it was committed."
+        );
+
     /// <summary>Adds the line number to an error.</summary>
     public static GatewayError AtLine(GatewayError error, long line) =>
         error with

@@ -2,13 +2,14 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Text.Json;
 using StreamCoord.Api.Models;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>
 /// Parses one JSON line into a record, reusing its buffer for each line. Members: key, key_base64, value, value_base64, headers, timestamp,
-/// partition. Ignores offset and topic, so that exported records can be imported unchanged. Not thread-safe.
+/// partition, partition_count, transaction. Ignores offset and topic, so that exports can be imported unchanged. Not thread-safe.
 /// </summary>
 internal sealed class ImportRecord : IDisposable
 {
@@ -23,13 +24,18 @@ internal sealed class ImportRecord : IDisposable
     private readonly List<RecordHeader> _headers = [];
     private (int At, int Length)? _key;
     private (int At, int Length)? _value;
-    private long? _timestampMs;
 
     /// <summary>The partition that the line names, or null.</summary>
     public int? Partition { get; private set; }
 
-    /// <summary>Whether an export has marked the record as aborted.</summary>
-    public bool IsAborted { get; private set; }
+    /// <summary>The partition count of the topic that the record was read from, or null.</summary>
+    public int? PartitionCount { get; private set; }
+
+    /// <summary>The timestamp that the line names, or null.</summary>
+    public long? TimestampMs { get; private set; }
+
+    /// <summary>How an export has marked the record.</summary>
+    public TransactionOutcome Transaction { get; private set; }
 
     /// <summary>The key.</summary>
     public NullableBytes Key => Slice(_key);
@@ -55,7 +61,7 @@ internal sealed class ImportRecord : IDisposable
     {
         _bytes.Truncate(0);
         _headers.Clear();
-        (_key, _value, _timestampMs, Partition, IsAborted) = (null, null, null, null, false);
+        (_key, _value, TimestampMs, Partition, PartitionCount, Transaction) = (null, null, null, null, null, default);
         try
         {
             var reader = new Utf8JsonReader(line, new JsonReaderOptions { AllowTrailingCommas = true });
@@ -85,7 +91,7 @@ internal sealed class ImportRecord : IDisposable
     /// <summary>Adds the record to a batch.</summary>
     public void AppendTo(RecordBatchBuilder builder, long timestampMs) =>
         builder.Append(
-            _timestampMs ?? timestampMs,
+            TimestampMs ?? timestampMs,
             Slice(_key),
             Slice(_value),
             System.Runtime.InteropServices.CollectionsMarshal.AsSpan(_headers)
@@ -111,11 +117,11 @@ internal sealed class ImportRecord : IDisposable
         return (_bytes.WrittenBytes - encoded.Length, encoded.Length);
     }
 
-    private static bool ReadIsAborted(ref Utf8JsonReader reader) =>
+    private static TransactionOutcome ReadTransaction(ref Utf8JsonReader reader) =>
         (reader.Read() && reader.TokenType == JsonTokenType.String ? reader.GetString() : null) switch
         {
-            TransactionMarks.Aborted => true,
-            TransactionMarks.Pending => false,
+            TransactionMarks.Aborted => TransactionOutcome.Aborted,
+            TransactionMarks.Pending => TransactionOutcome.Pending,
             _ => throw new JsonException($"'transaction' must be '{TransactionMarks.Aborted}' or '{TransactionMarks.Pending}'."),
         };
 
@@ -135,7 +141,7 @@ internal sealed class ImportRecord : IDisposable
             }
             else if (reader.ValueTextEquals("transaction"u8))
             {
-                IsAborted = ReadIsAborted(ref reader);
+                Transaction = ReadTransaction(ref reader);
             }
             else if (reader.ValueTextEquals("value"u8) || reader.ValueTextEquals("value_base64"u8))
             {
@@ -209,15 +215,18 @@ internal sealed class ImportRecord : IDisposable
                 Refuse($"Timestamp {seconds} is in seconds; use milliseconds since 1970.");
                 return;
             case "timestamp" when reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out long timestampMs):
-                _timestampMs = timestampMs;
+                TimestampMs = timestampMs;
                 return;
             case "partition" when reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int partition) && partition >= 0:
                 Partition = partition;
                 return;
+            case "partition_count" when reader.TokenType == JsonTokenType.Number && reader.TryGetInt32(out int count) && count > 0:
+                PartitionCount = count;
+                return;
             case "offset" or "topic" or "key_decoded" or "value_decoded" or "key_readable" or "value_readable":
                 reader.Skip();
                 return;
-            case "timestamp" or "partition":
+            case "timestamp" or "partition" or "partition_count":
                 Refuse($"'{name}' is not a whole number in range.");
                 return;
             default:

@@ -21,18 +21,38 @@ internal sealed record ImportTarget(string Topic, int PartitionCount, int BatchB
     /// <summary>The partition of all records, or null.</summary>
     public int? Partition { get; init; }
 
+    /// <summary>The age of a timestamp at which retention deletes its record; negative if timestamps never do that.</summary>
+    public long RetentionMs { get; init; } = -1;
+
     public static ImportTarget Of(TopicDescription topic, HttpGatewayOptions options)
     {
         int batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
         bool isCompacted = TopicConfigs.Value(topic.Configs, TopicConfigs.CleanupPolicy).Contains("compact", StringComparison.Ordinal);
+        bool expires =
+            TopicConfigs.Value(topic.Configs, TopicConfigs.CleanupPolicy).Contains("delete", StringComparison.Ordinal)
+            && TopicConfigs.Value(topic.Configs, TopicConfigs.MessageTimestampType) == "CreateTime";
         return new ImportTarget(
             topic.Name,
             topic.Partitions.Count,
             batchBytesMax,
             Math.Min(batchBytesMax, options.RequestBodyBytesMax),
             isCompacted
-        );
+        )
+        {
+            RetentionMs = expires ? TopicConfigs.Number(topic.Configs, TopicConfigs.RetentionMs) : -1,
+        };
     }
+
+    /// <summary>Returns the refusal of a record that retention could delete at once, or null. A negative timestamp means none.</summary>
+    public GatewayError? FindExpiry(long timestampMs, long nowMs) =>
+        RetentionMs >= 0 && timestampMs >= 0 && nowMs - timestampMs > RetentionMs ? ImportErrors.Expired(timestampMs, this) : null;
+
+    /// <summary>
+    /// Returns the partition of a record from another topic. With the same partition count it stays, so that it is where its producers'
+    /// partitioner puts it. Otherwise its key decides.
+    /// </summary>
+    public int Place(int sourcePartition, int? sourceCount, NullableBytes key) =>
+        sourceCount == PartitionCount || key.IsNull ? sourcePartition % PartitionCount : Partitioner.ForKey(key.Span, PartitionCount);
 
     /// <summary>True when a record of this size fits a batch of its own.</summary>
     public bool Fits(long recordBytes) => BatchLayout.HeaderSizeBytes + recordBytes <= BatchBytesMax;

@@ -1,10 +1,11 @@
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>
-/// Imports lines of JSON record objects, in the format that reads return. The partition is the explicit one, else chosen by key, else any.
-/// Empty lines and aborted records are skipped. Used by one import.
+/// Imports lines of JSON record objects, in the format that reads return. A record is placed as by a copy. Empty lines and aborted records
+/// are skipped. Used by one import.
 /// </summary>
 internal sealed class JsonLine(ImportTarget target, ImportBatches batches, ImportProgress progress) : IImportLine, IDisposable
 {
@@ -17,9 +18,13 @@ internal sealed class JsonLine(ImportTarget target, ImportBatches batches, Impor
             return;
         }
         _record.Read(line.Span);
-        if (_record.IsAborted)
+        if (_record.Transaction == TransactionOutcome.Aborted)
         {
             return;
+        }
+        if (_record.Transaction == TransactionOutcome.Pending)
+        {
+            throw new LineException(ImportErrors.Pending());
         }
         _record.Encode(target.Encoders);
         long recordBytes = _record.SizeBytesMax;
@@ -36,6 +41,10 @@ internal sealed class JsonLine(ImportTarget target, ImportBatches batches, Impor
         {
             return;
         }
+        if (target.FindExpiry(_record.TimestampMs ?? timestampMs, timestampMs) is { } expired)
+        {
+            throw new LineException(expired);
+        }
         RecordBatchBuilder builder = await batches.ForAsync(partition, recordBytes);
         _record.AppendTo(builder, timestampMs);
     }
@@ -45,17 +54,17 @@ internal sealed class JsonLine(ImportTarget target, ImportBatches batches, Impor
 
     private int? PartitionOfRecord()
     {
+        NullableBytes key = _record.Key;
         if (_record.Partition is { } partition)
         {
-            return partition < target.PartitionCount
-                ? partition
+            return partition < (_record.PartitionCount ?? target.PartitionCount) || !key.IsNull
+                ? target.Place(partition, _record.PartitionCount, key)
                 : throw new LineException(
                     GatewayErrors.InvalidRequest(
                         $"The record names partition {partition}, but the topic has partitions 0 to {target.PartitionCount - 1}."
                     )
                 );
         }
-        NullableBytes key = _record.Key;
         return key.IsNull ? null : Partitioner.ForKey(key.Span, target.PartitionCount);
     }
 }

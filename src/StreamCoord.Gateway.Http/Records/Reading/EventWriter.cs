@@ -42,15 +42,24 @@ internal sealed class EventWriter(StreamPosition position, TopicDecoder? decoder
     /// <param name="batch">The batch, positioned where the previous call stopped.</param>
     /// <param name="problem">The validation result of the stored batch.</param>
     /// <param name="highWatermark">Where to stop.</param>
-    public bool TryFinishBatch(int partition, RecordCursor batch, BatchProblem problem, Offset highWatermark)
+    /// <param name="isShown">False to pass over the batch.</param>
+    /// <param name="transaction">The mark of its records, or null.</param>
+    public bool TryFinishBatch(
+        int partition,
+        RecordCursor batch,
+        BatchProblem problem,
+        Offset highWatermark,
+        bool isShown,
+        string? transaction
+    )
     {
         Offset from = position[partition] ?? Offset.Zero;
-        while (problem == BatchProblem.None && !batch.Header.IsControl && batch.MoveNext(out RecordSlice record))
+        while (problem == BatchProblem.None && isShown && batch.MoveNext(out RecordSlice record))
         {
             if (record.Offset >= from && record.Offset < highWatermark)
             {
                 position.Set(partition, record.Offset + 1);
-                WriteRecord(partition, record);
+                WriteRecord(partition, record, transaction);
                 if (_events.Bytes.WrittenBytes >= PieceBytes)
                 {
                     return false;
@@ -80,7 +89,7 @@ internal sealed class EventWriter(StreamPosition position, TopicDecoder? decoder
     /// <inheritdoc/>
     public void Dispose() => _events.Dispose();
 
-    private void WriteRecord(int partition, in RecordSlice record)
+    private void WriteRecord(int partition, in RecordSlice record, string? transaction)
     {
         if (record.SizeBytes > PieceBytes)
         {
@@ -90,7 +99,7 @@ internal sealed class EventWriter(StreamPosition position, TopicDecoder? decoder
         _events.Bytes.Write("id: "u8);
         position.Write(_events.Bytes);
         _events.Bytes.Write("\n"u8);
-        RecordJson.Write(_events.BeginData(), partition, record, decoder);
+        RecordJson.Write(_events.BeginData(), partition, record, decoder, transaction);
         _events.EndData();
     }
 }

@@ -45,7 +45,7 @@ internal sealed class MergeSource(
 
     private async Task<List<RecordPreview>> ReadForwardsAsync(CancellationToken stop)
     {
-        var range = new OffsetRange(log.Partition, _edge, log.To);
+        OffsetRange range = log.Between(_edge, log.To);
         List<RecordPreview> records = await reader.PreviewAsync(range, _chunk, bytesMax, decoder, stop);
         _edge = range.From;
         return records;
@@ -58,13 +58,7 @@ internal sealed class MergeSource(
         while (_edge > log.From)
         {
             Offset from = Offset.Max(log.From, _edge + -width);
-            List<RecordPreview> records = await reader.PreviewAsync(
-                new OffsetRange(log.Partition, from, _edge),
-                _chunk + 1,
-                bytesMax,
-                decoder,
-                stop
-            );
+            List<RecordPreview> records = await reader.PreviewAsync(log.Between(from, _edge), _chunk + 1, bytesMax, decoder, stop);
             if (records.Count > _chunk)
             {
                 width /= 2;

@@ -21,14 +21,13 @@ internal sealed class MeteredReads(PartitionReads reads, RequestMemory memory)
             while (true)
             {
                 int batchBytesMax = (int)Math.Min(Math.Max(RequestMemory.BatchBytesMax, takenBytes), int.MaxValue);
-                FetchReply reply = await reads.FetchAsync(
-                    partition,
+                FetchReply reply = await TransactionOutcomes.FetchAsync(
                     request with
                     {
                         MaxBytes = maxBytes,
                         BatchBytesMax = batchBytesMax,
                     },
-                    stop
+                    each => reads.FetchAsync(partition, each, stop)
                 );
                 long neededBytes =
                     reply.NeededBytes + reply.Data.Bytes.Length + BatchCompression.EstimateDecompressedBytes(reply.Data.Bytes.Span);

@@ -22,6 +22,9 @@ internal sealed class OffsetRange(TopicPartition partition, Offset from, Offset 
 
     public IsolationLevel Isolation { get; init; }
 
+    /// <summary>Another range of the same partition, at the same isolation level.</summary>
+    public OffsetRange Between(Offset start, Offset end) => new(partition, start, end) { Isolation = Isolation };
+
     /// <summary>Why the offsets could not be determined, or null.</summary>
     public GatewayError? Failure { get; init; }
 }

@@ -1,5 +1,6 @@
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
+using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
 
@@ -7,7 +8,14 @@ namespace StreamCoord.Gateway.Http.Records;
 /// Tails one partition and sends its records in order until canceled or the partition is deleted. Retries transient failures. Skips deleted
 /// or corrupt offsets, moves back after a loss of history, and notifies the client of both. One loop, one caller.
 /// </summary>
-internal sealed class PartitionTail(IPartitionGrain leader, int partition, int maxBytes, StreamOutput output, TimeProvider time)
+internal sealed class PartitionTail(
+    IPartitionGrain leader,
+    int partition,
+    int maxBytes,
+    IsolationLevel isolation,
+    StreamOutput output,
+    TimeProvider time
+)
 {
     /// <summary>Below the grain's limit, so that a fetch does not linger after the client disconnects.</summary>
     private const int FetchWaitMs = 10_000;
@@ -83,7 +91,10 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
     {
         try
         {
-            return await leader.Fetch(new FetchRequest(from, maxBytes, FetchWaitMs) { BatchBytesMax = batchBytesMax }).WaitAsync(stop);
+            return await TransactionOutcomes.FetchAsync(
+                new FetchRequest(from, maxBytes, FetchWaitMs, isolation) { BatchBytesMax = batchBytesMax },
+                request => leader.Fetch(request).WaitAsync(stop)
+            );
         }
         catch (Exception exception)
             when (exception is not OperationCanceledException && FailureTranslation.Expected(exception) is { IsRetriable: true })
@@ -104,8 +115,8 @@ internal sealed class PartitionTail(IPartitionGrain leader, int partition, int m
 
     private static Offset EndOf(Offset from, FetchReply reply)
     {
-        var sequence = new StreamCoord.Records.BatchSequence(reply.Data.Bytes.Span);
-        while (sequence.MoveNext(out StreamCoord.Records.BatchHeader header, out _))
+        var sequence = new BatchSequence(reply.Data.Bytes.Span);
+        while (sequence.MoveNext(out BatchHeader header, out _))
         {
             from = Offset.Max(from, header.NextOffset);
         }

@@ -15,6 +15,9 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
     private const int FetchBytesPerOffset = 1_024;
     public const int FetchOffsetsMax = 1_024;
 
+    /// <summary>Long enough for the transactions of a running stream processor to end.</summary>
+    private const int TransactionWaitMs = 3_000;
+
     private readonly MeteredReads _records = new(reads, memory);
 
     /// <summary>The range from the first record at or after a time, or from the log start offset, to the high watermark.</summary>
@@ -22,6 +25,23 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
     {
         (Offset from, Offset end) = await reads.FindRangeAsync(partition, fromMs ?? OffsetTimestamps.Earliest, stop);
         return new OffsetRange(partition, from, end);
+    }
+
+    /// <summary>Returns the part of a range that is readable at an isolation level: if committed, up to an open transaction.</summary>
+    public async Task<OffsetRange> NarrowAsync(OffsetRange range, IsolationLevel isolation, bool waits, CancellationToken stop)
+    {
+        Offset end =
+            isolation == IsolationLevel.ReadCommitted && range.Count > 0
+                ? await reads.RequireEndAsync(range.Partition, isolation, stop)
+                : range.To;
+        if (waits && end < range.To)
+        {
+            FetchRequest wait = new(range.To + -1, 1, TransactionWaitMs, isolation) { BatchBytesMax = 1 };
+            FetchReply reply = await reads.FetchAsync(range.Partition, wait, stop);
+            reply.Data.Dispose();
+            end = Offset.Max(end, reply.LastStableOffset);
+        }
+        return new OffsetRange(range.Partition, range.From, Offset.Max(range.From, Offset.Min(end, range.To))) { Isolation = isolation };
     }
 
     /// <summary>The offset of the first record at, or else after, a time.</summary>
@@ -60,8 +80,11 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
     /// </summary>
     public async Task<long> ReadAsync(OffsetRange range, RecordVisitor visit, CancellationToken stop, int expectedCount = FetchOffsetsMax)
     {
+        int maxBytes = (int)Math.Min(range.Count, expectedCount) * FetchBytesPerOffset;
+
         // Leaves the socket thread, which serves other connections too.
-        using MeteredFetch fetch = await FetchAsync(range, (int)Math.Min(range.Count, expectedCount) * FetchBytesPerOffset, stop)
+        using MeteredFetch fetch = await _records
+            .FetchAsync(range.Partition, new(range.From, maxBytes, 0, range.Isolation), stop)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding);
         FetchReply reply = fetch.Reply;
         if (
@@ -93,18 +116,14 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
             visitedBytes += record.SizeBytes;
             return visit(record);
         };
-        var committed = new CommittedFilter(reply.Aborted);
+        var outcomes = new TransactionOutcomes(reply, range.Isolation);
         ReadOnlyMemory<byte> rest = reply.Data.Bytes;
         while (range.Count > 0 && BatchHeader.TryRead(rest.Span, out BatchHeader header))
         {
             ReadOnlyMemory<byte> batch = rest[..header.SizeBytes];
-            bool isAborted = committed.IsDropped(header, batch.Span);
-            range.Transaction =
-                isAborted ? TransactionMarks.Aborted
-                : header.IsTransactional && header.BaseOffset >= reply.LastStableOffset ? TransactionMarks.Pending
-                : null;
-            bool isHidden = header.IsControl || (isAborted && range.Isolation == IsolationLevel.ReadCommitted);
-            if (!isHidden && !await VisitAsync(range, batch, counting))
+            bool isShown = outcomes.Shows(header, batch.Span);
+            range.Transaction = outcomes.Mark();
+            if (isShown && !await VisitAsync(range, batch, counting))
             {
                 break;
             }
@@ -112,35 +131,6 @@ internal sealed class RangeReader(PartitionReads reads, RequestMemory memory)
             rest = rest[header.SizeBytes..];
         }
         return Math.Max(reply.Data.Bytes.Length, visitedBytes);
-    }
-
-    // Only a committed fetch names the aborted transactions, so the other kind is used only from the last stable offset on.
-    private async Task<MeteredFetch> FetchAsync(OffsetRange range, int maxBytes, CancellationToken stop)
-    {
-        while (true)
-        {
-            MeteredFetch stable = await _records.FetchAsync(
-                range.Partition,
-                new(range.From, maxBytes, 0, IsolationLevel.ReadCommitted),
-                stop
-            );
-            if (
-                range.Isolation == IsolationLevel.ReadCommitted
-                || stable.Reply is not { Error: ErrorCode.None, Data.Bytes.IsEmpty: true } empty
-                || empty.LastStableOffset == empty.HighWatermark
-            )
-            {
-                return stable;
-            }
-            stable.Dispose();
-            MeteredFetch rest = await _records.FetchAsync(range.Partition, new(range.From, maxBytes, 0), stop);
-            if (rest.Reply.LastStableOffset <= Offset.Max(range.From, empty.LastStableOffset))
-            {
-                return rest;
-            }
-            // A transaction has ended in between.
-            rest.Dispose();
-        }
     }
 
     private static async ValueTask<bool> VisitAsync(OffsetRange range, ReadOnlyMemory<byte> bytes, RecordVisitor visit)

@@ -1,4 +1,5 @@
 using StreamCoord.Api.Models;
+using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -18,12 +19,16 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
         CancellationToken stop = context.RequestAborted;
         TopicDescription topic = TopicLookup.Unwrap(await heard.FindAsync(name, grains.GetGrain<ITopicGrain>(name).Describe));
         var decoder = new RecordDecoder(context);
+        IsolationLevel isolation = ReadIsolation.Of(context);
+        long withheld = 0;
         MergeSource[] sources = await TopicLookup
             .Partitions(topic, RequestParameters.OptionalPartition(context))
             .Index()
             .SelectAsync(async each =>
             {
-                OffsetRange log = await reader.FindRangeAsync(each.Item, null, stop);
+                OffsetRange all = await reader.FindRangeAsync(each.Item, null, stop);
+                OffsetRange log = await reader.NarrowAsync(all, isolation, waits: false, stop);
+                Interlocked.Add(ref withheld, all.To - log.To);
                 Offset position =
                     cursor is not null ? await cursor.FindPositionAsync(reader, each.Index, log, stop)
                     : atOffset is { } offset ? Offset.Min(new Offset(offset), log.To) + (isBackwards ? 1 : 0)
@@ -32,7 +37,7 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
                     : log.From;
                 return new MergeSource(reader, log, position, isBackwards, bytesMax, decoder);
             });
-        return await MergeAsync(sources, isBackwards, limit, stop);
+        return await MergeAsync(sources, isBackwards, limit, stop) with { Withheld = withheld };
     }
 
     private static async Task<RecordList> MergeAsync(MergeSource[] sources, bool isBackwards, int limit, CancellationToken stop)

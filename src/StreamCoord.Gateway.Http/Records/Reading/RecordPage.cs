@@ -14,6 +14,7 @@ internal sealed class RecordPage(
     int partition,
     Offset from,
     FetchReply reply,
+    IsolationLevel isolation,
     PipeWriter output,
     RequestMemory memory,
     TimeProvider time,
@@ -26,6 +27,7 @@ internal sealed class RecordPage(
     private const long JsonBytesMax = 64 * 1024 * 1024;
 
     private readonly Utf8JsonWriter _writer = new(output, JsonReply.WriterOptions);
+    private readonly TransactionOutcomes _outcomes = new(reply, isolation);
     private Offset _next = from;
     private long _sentBytes;
     private bool _full;
@@ -64,6 +66,7 @@ internal sealed class RecordPage(
         _writer.WriteEndArray();
         _writer.WriteNumber("next_offset", _next.Value);
         _writer.WriteNumber("high_watermark", reply.HighWatermark.Value);
+        _writer.WriteNumber("last_stable_offset", reply.LastStableOffset.Value);
         if (reply.TopicId is { } topicId)
         {
             _writer.WriteString(ExpectedTopicId.Name, topicId.ToString());
@@ -78,7 +81,8 @@ internal sealed class RecordPage(
     private async ValueTask WriteBatchAsync(ReadOnlyMemory<byte> bytes, CancellationToken stop)
     {
         using var batch = new RecordCursor(bytes);
-        while (!batch.Header.IsControl && batch.MoveNext(out RecordSlice record))
+        bool isShown = _outcomes.Shows(batch.Header, bytes.Span);
+        while (isShown && batch.MoveNext(out RecordSlice record))
         {
             if (record.Offset < _next)
             {
@@ -91,11 +95,18 @@ internal sealed class RecordPage(
             }
             if (record.SizeBytes < PieceBytes)
             {
-                RecordJson.Write(_writer, partition, record, decoder);
+                RecordJson.Write(_writer, partition, record, decoder, _outcomes.Mark());
             }
             else
             {
-                await RecordJson.WriteAsync(_writer, partition, record, () => SendIfLargeAsync(stop), decoder: decoder);
+                await RecordJson.WriteAsync(
+                    _writer,
+                    partition,
+                    record,
+                    () => SendIfLargeAsync(stop),
+                    decoder: decoder,
+                    transaction: _outcomes.Mark()
+                );
             }
             _next = record.Offset + 1;
             await SendIfLargeAsync(stop);

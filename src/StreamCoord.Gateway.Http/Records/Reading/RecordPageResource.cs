@@ -22,15 +22,16 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
         int maxWaitMs = RequestParameters.Number(context, "max_wait_ms", 0, 0, MaxWaitMsLimit);
         var wanted = new TopicPartition(topic, partition);
         string start = RequestParameters.Query(context, "offset") ?? Earliest;
-        Offset from = await FindStartAsync(wanted, start, context.RequestAborted);
+        IsolationLevel isolation = ReadIsolation.Of(context);
+        Offset from = await FindStartAsync(wanted, start, isolation, context.RequestAborted);
 
-        MeteredFetch fetch = await FetchAsync(wanted, from, maxBytes, maxWaitMs, context.RequestAborted);
+        MeteredFetch fetch = await FetchAsync(wanted, new(from, maxBytes, maxWaitMs, isolation), context.RequestAborted);
         while (fetch.Reply.Error == ErrorCode.OffsetOutOfRange && start == Earliest && fetch.Reply.LogStartOffset > from)
         {
             // The log start offset advanced after the lookup.
             fetch.Dispose();
             from = fetch.Reply.LogStartOffset;
-            fetch = await FetchAsync(wanted, from, maxBytes, maxWaitMs, context.RequestAborted);
+            fetch = await FetchAsync(wanted, new(from, maxBytes, maxWaitMs, isolation), context.RequestAborted);
         }
         using MeteredFetch found = fetch;
         ExpectedTopicId.Require(context, topic, found.Reply.TopicId);
@@ -44,6 +45,7 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
             partition,
             from,
             found.Reply,
+            isolation,
             context.Response.BodyWriter,
             memory,
             time,
@@ -52,14 +54,14 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
         await page.WriteAsync(context.RequestAborted);
     }
 
-    private async Task<Offset> FindStartAsync(TopicPartition partition, string text, CancellationToken stop)
+    private async Task<Offset> FindStartAsync(TopicPartition partition, string text, IsolationLevel isolation, CancellationToken stop)
     {
         switch (text)
         {
             case Earliest:
                 return await reads.RequireOffsetAsync(partition, OffsetTimestamps.Earliest, stop);
             case "latest":
-                return await reads.RequireOffsetAsync(partition, OffsetTimestamps.Latest, stop);
+                return await reads.RequireEndAsync(partition, isolation, stop);
         }
         if (!long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset))
         {
@@ -71,14 +73,14 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
     }
 
     /// <summary>Fetches repeatedly, because the client's wait time can exceed the limit of one grain call.</summary>
-    private async Task<MeteredFetch> FetchAsync(TopicPartition partition, Offset from, int maxBytes, int maxWaitMs, CancellationToken stop)
+    private async Task<MeteredFetch> FetchAsync(TopicPartition partition, FetchRequest request, CancellationToken stop)
     {
         long start = time.GetTimestamp();
         while (true)
         {
-            int leftMs = Math.Max(0, maxWaitMs - (int)time.GetElapsedTime(start).TotalMilliseconds);
+            int leftMs = Math.Max(0, request.MaxWaitMs - (int)time.GetElapsedTime(start).TotalMilliseconds);
             int waitMs = Math.Min(leftMs, FetchRequest.MaxWaitMsLimit);
-            MeteredFetch fetch = await _records.FetchAsync(partition, new FetchRequest(from, maxBytes, waitMs), stop);
+            MeteredFetch fetch = await _records.FetchAsync(partition, request with { MaxWaitMs = waitMs }, stop);
             if (fetch.Reply.Error != ErrorCode.None || !fetch.Reply.Data.Bytes.IsEmpty || leftMs == waitMs)
             {
                 return fetch;

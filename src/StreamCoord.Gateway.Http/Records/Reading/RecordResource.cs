@@ -3,6 +3,7 @@ using Microsoft.Net.Http.Headers;
 using StreamCoord.Api.Models;
 using StreamCoord.Figures;
 using StreamCoord.Memory;
+using StreamCoord.Partitions;
 using StreamCoord.Records;
 using StreamCoord.Security;
 
@@ -19,7 +20,7 @@ internal sealed class RecordResource(
 {
     public async Task<RecordDetail> GetAsync(HttpContext context)
     {
-        OffsetRange range = RangeOf(context);
+        OffsetRange range = RangeOf(context, IsolationLevel.ReadUncommitted);
         int bytesMax = Previews.BytesMaxOf(context, RecordDecoder.WholeBytesMax);
         if (await reader.PreviewAsync(range, 1, bytesMax, new RecordDecoder(context), context.RequestAborted) is not [var record])
         {
@@ -38,7 +39,7 @@ internal sealed class RecordResource(
 
     public async Task GetValueAsync(HttpContext context)
     {
-        OffsetRange range = RangeOf(context);
+        OffsetRange range = RangeOf(context, ReadIsolation.Of(context));
         string fileName = $"{range.Partition.Topic}-{range.Partition.Partition}-{range.From}.bin";
         using var download = new Download(context, "application/octet-stream", fileName, memory, time);
         await reader.ReadAsync(range, SendAsync, context.RequestAborted);
@@ -51,6 +52,7 @@ internal sealed class RecordResource(
         {
             ReadOnlyMemory<byte> value = SelectBytes(context, record.Value.GetValueOrDefault());
             context.Response.ContentLength = value.Length;
+            context.Response.Headers["StreamCoord-Transaction"] = range.Transaction;
             for (int at = 0; at < value.Length; at += Download.PieceBytes)
             {
                 download.Buffer.Write(value.Span.Slice(at, Math.Min(Download.PieceBytes, value.Length - at)));
@@ -87,16 +89,16 @@ internal sealed class RecordResource(
     private static RequestException Missing(OffsetRange range) =>
         new(
             GatewayErrors.NotFound(
-                $"{range.Partition} has no record at offset {range.To + -1}. It is unwritten, removed or a transaction marker."
+                $"{range.Partition} has no record at offset {range.To + -1}. It is unwritten, removed, aborted or a transaction marker."
             )
         );
 
-    private OffsetRange RangeOf(HttpContext context)
+    private OffsetRange RangeOf(HttpContext context, IsolationLevel isolation)
     {
         var partition = new TopicPartition(access.Readable(context), RequestParameters.Partition(context));
         string text = RequestParameters.Route(context, "offset");
         return long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long offset) && offset < long.MaxValue
-            ? new OffsetRange(partition, new Offset(offset), new Offset(offset + 1))
+            ? new OffsetRange(partition, new Offset(offset), new Offset(offset + 1)) { Isolation = isolation }
             : throw new RequestException(GatewayErrors.InvalidRequest($"The offset '{text}' is not a non-negative number."));
     }
 }

@@ -1,5 +1,6 @@
 using System.IO.Pipelines;
 using StreamCoord.Memory;
+using StreamCoord.Partitions;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -12,6 +13,7 @@ internal sealed class RecordStream(
     IGrainFactory grains,
     string topic,
     TopicId topicId,
+    IsolationLevel isolation,
     PipeWriter output,
     RequestMemory memory,
     TimeProvider time,
@@ -33,7 +35,7 @@ internal sealed class RecordStream(
     public async Task RunAsync(int partitionCount, StreamPosition position, CancellationToken stop)
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        using var events = new StreamOutput(position, output, memory, time, decoder);
+        using var events = new StreamOutput(position, isolation, output, memory, time, decoder);
         Task heartbeats = Task.CompletedTask;
         try
         {
@@ -68,7 +70,7 @@ internal sealed class RecordStream(
         int maxBytes = Math.Clamp(FetchBytesOfAllPartitions / Math.Max(1, partitionCount), FetchBytesMin, FetchBytesMax);
         for (int partition = _tails.Count; partition < partitionCount; partition++)
         {
-            var tail = new PartitionTail(TopicLookup.Leader(grains, topic, partition), partition, maxBytes, events, time);
+            var tail = new PartitionTail(TopicLookup.Leader(grains, topic, partition), partition, maxBytes, isolation, events, time);
             _tails.Add(FollowAsync(tail, startOf(partition), stop));
         }
     }

@@ -23,6 +23,7 @@ internal sealed class RecordStreamResource(
     {
         string topic = access.Readable(context);
         long start = StartTimestamp(RequestParameters.Query(context, "from") ?? "latest");
+        IsolationLevel isolation = ReadIsolation.Of(context);
         string afterLoss = ReusedOffsets.ReadChoice(context);
         StreamPosition? resumeAt = HttpMethods.IsPost(context.Request.Method)
             ? await ReadPositionAsync(context)
@@ -34,11 +35,11 @@ internal sealed class RecordStreamResource(
         {
             await new ReusedOffsets(grains, reads).SettleAsync(resumeAt, description, afterLoss, context.RequestAborted);
         }
-        StreamPosition position = resumeAt ?? await FindStartAsync(description, start, context.RequestAborted);
-        await StreamAsync(context, description, position);
+        StreamPosition position = resumeAt ?? await FindStartAsync(description, start, isolation, context.RequestAborted);
+        await StreamAsync(context, description, position, isolation);
     }
 
-    private async Task StreamAsync(HttpContext context, TopicDescription topic, StreamPosition position)
+    private async Task StreamAsync(HttpContext context, TopicDescription topic, StreamPosition position, IsolationLevel isolation)
     {
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(context.RequestAborted, lifetime.ApplicationStopping);
         var decoder = TopicDecoder.IfRequested(context, topic.Name);
@@ -47,6 +48,7 @@ internal sealed class RecordStreamResource(
             grains,
             topic.Name,
             topic.TopicId,
+            isolation,
             context.Response.BodyWriter,
             slots.Memory,
             time,
@@ -56,11 +58,16 @@ internal sealed class RecordStreamResource(
         await stream.RunAsync(topic.Partitions.Count, position, stop.Token);
     }
 
-    private async Task<StreamPosition> FindStartAsync(TopicDescription topic, long timestamp, CancellationToken stop)
+    private async Task<StreamPosition> FindStartAsync(
+        TopicDescription topic,
+        long timestamp,
+        IsolationLevel isolation,
+        CancellationToken stop
+    )
     {
         OffsetReply[] starts = await Task.WhenAll(
             topic.Partitions.Select(partition =>
-                reads.FindOffsetAsync(new TopicPartition(topic.Name, partition.Partition), timestamp, stop)
+                reads.FindOffsetAsync(new TopicPartition(topic.Name, partition.Partition), timestamp, isolation, stop)
             )
         );
         var position = new StreamPosition();

@@ -12,6 +12,7 @@ namespace StreamCoord.Gateway.Http.Records;
 /// </summary>
 internal sealed class StreamOutput(
     StreamPosition position,
+    IsolationLevel isolation,
     PipeWriter output,
     RequestMemory memory,
     TimeProvider time,
@@ -163,14 +164,16 @@ internal sealed class StreamOutput(
     private async Task WriteRecordsAsync(int partition, FetchReply reply, CancellationToken stop)
     {
         await (decoder?.PrepareAsync(reply.Data.Bytes) ?? Task.CompletedTask);
+        var outcomes = new TransactionOutcomes(reply, isolation);
         ReadOnlyMemory<byte> rest = reply.Data.Bytes;
         while (BatchHeader.TryRead(rest.Span, out BatchHeader header) && header.SizeBytes <= rest.Length)
         {
             using var batch = new RecordCursor(rest[..header.SizeBytes]);
             BatchProblem problem = BatchValidator.CheckStored(rest.Span);
+            bool isShown = outcomes.Shows(header, rest.Span[..header.SizeBytes]);
             for (bool isDone = false; !isDone; )
             {
-                isDone = _events.TryFinishBatch(partition, batch, problem, reply.HighWatermark);
+                isDone = _events.TryFinishBatch(partition, batch, problem, reply.HighWatermark, isShown, outcomes.Mark());
                 int sentBytes = _events.Written.Length;
                 Task sending = SendAsync(stop);
                 if (!await IsSoonAsync(sending))

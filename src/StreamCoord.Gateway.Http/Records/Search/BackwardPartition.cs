@@ -58,7 +58,7 @@ internal sealed class BackwardPartition(RecordScan scan, OffsetRange range, Offs
 
     private async Task<LinkedList<Stop>> ReadWindowAsync()
     {
-        var window = new OffsetRange(range.Partition, Offset.Max(range.From, Position + -(_width ?? hitsMax)), Position);
+        OffsetRange window = range.Between(Offset.Max(range.From, Position + -(_width ?? hitsMax)), Position);
         var start = new Stop(window.From, NewestMs, scan.Tally, null);
         LinkedList<Stop> stops = [];
         bool hasAll = true;

@@ -30,6 +30,7 @@ internal sealed class BackwardSearch : ISearch
             SearchProgress progress = _scan.Describe(_partitions.Aggregate(default(ScanTally), (sum, each) => sum + each.Covered));
             progress = progress with
             {
+                IsPartial = progress.IsPartial || Array.Exists(_partitions, each => each.Failure is not null),
                 Warnings = [.. progress.Warnings, .. _partitions.Select(each => each.Failure).OfType<string>().Take(FailuresMax)],
             };
             if (!_open.TryPeek(out BackwardPartition? next, out _))

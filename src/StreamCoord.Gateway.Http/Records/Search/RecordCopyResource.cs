@@ -7,7 +7,7 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>
-/// <c>POST /v1/records:copy</c>: appends the selected records to a topic, except those of aborted and open transactions. Not atomic.
+/// <c>POST /v1/records:copy</c>: appends the selected committed records to a topic. Not atomic.
 /// </summary>
 internal sealed class RecordCopyResource(
     IGrainFactory grains,
@@ -28,6 +28,8 @@ internal sealed class RecordCopyResource(
         using IDisposable slot = slots.Take();
         RecordScan scan = await scans.BeginAsync(context, IsolationLevel.ReadCommitted);
         var target = ImportTarget.Of(context.Complete(await TopicLookup.DescribeAsync(grains, name)), options.Value);
+        scan.RequireWhole();
+        await RefuseExpiredAsync(context, target);
         var progress = new ImportProgress(target.PartitionCount);
         PartitionImport[] lanes =
         [
@@ -59,6 +61,32 @@ internal sealed class RecordCopyResource(
         );
     }
 
+    // The oldest records are checked first, so that the usual refusal leaves no partial copy, which a retry would duplicate.
+    private async Task RefuseExpiredAsync(HttpContext context, ImportTarget target)
+    {
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        if (target.RetentionMs < 0 || target.RetentionMs >= nowMs)
+        {
+            return;
+        }
+        RecordScan oldest = await scans.BeginAsync(context, IsolationLevel.ReadCommitted, untilMs: nowMs - target.RetentionMs);
+        while (!oldest.IsComplete)
+        {
+            await oldest.StepAsync(record =>
+            {
+                _ = TimestampOf(oldest.Partition, record, target, nowMs);
+                return new(true);
+            });
+        }
+    }
+
+    // A record that is sent to its own topic again is a new event.
+    private static long TimestampOf(TopicPartition source, in RecordSlice record, ImportTarget target, long nowMs) =>
+        source.Topic == target.Topic ? nowMs
+        : target.FindExpiry(record.TimestampMs, nowMs) is { } refusal
+            ? throw new RequestException(refusal with { Detail = $"Offset {record.Offset} of {source}: {refusal.Detail}" })
+        : record.TimestampMs;
+
     private async Task CopyAsync(HttpContext context, RecordScan scan, ImportTarget target, ImportBatches batches)
     {
         TransferGuard guard = quotas.CreateGuard(context, RecordTransfer.In);
@@ -67,26 +95,22 @@ internal sealed class RecordCopyResource(
             await guard.PassAsync(context.RequestAborted);
             context.RequireTopic(AclOperation.Write, target.Topic);
             TopicPartition source = scan.Partition;
-            bool keepsPartition = (await TopicLookup.DescribeAsync(grains, source.Topic)).Partitions.Count == target.PartitionCount;
-
-            // A record that is sent to its own topic again is a new event.
-            long? timestampMs = source.Topic == target.Topic ? time.GetUtcNow().ToUnixTimeMilliseconds() : null;
+            int sourceCount = scan.PartitionCounts[source.Topic];
+            long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
             long takenBytes = 0;
             try
             {
                 await scan.StepAsync(async record =>
                 {
-                    int partition =
-                        !keepsPartition && record.Key is { } key
-                            ? Partitioner.ForKey(key.Span, target.PartitionCount)
-                            : source.Partition % target.PartitionCount;
+                    long timestampMs = TimestampOf(source, record, target, nowMs);
+                    int partition = target.Place(source.Partition, sourceCount, record.Key is { } key ? key.Span : NullableBytes.Null);
                     RecordBatchBuilder batch = await batches.ForPartitionAsync(
                         partition,
                         RecordBatchBuilder.RecordSizeBytesMax(0, record.SizeBytes)
                     );
                     slots.Memory.Take(record.SizeBytes);
                     takenBytes += record.SizeBytes;
-                    batch.AppendCopy(timestampMs ?? record.TimestampMs, record);
+                    batch.AppendCopy(timestampMs, record);
                     return true;
                 });
                 await batches.FinishAsync();

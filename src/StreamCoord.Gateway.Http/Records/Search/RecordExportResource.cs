@@ -1,5 +1,4 @@
 using System.Text.Json;
-using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Http.Records;
 
@@ -11,7 +10,8 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
         string format = RequestParameters.Choice(context, "format", "ndjson", "csv");
         var decoder = RecordDecoder.IfRequested(context);
         using IDisposable slot = slots.Take();
-        RecordScan scan = await scans.BeginAsync(context, IsolationLevel.ReadUncommitted);
+        RecordScan scan = await scans.BeginAsync(context, ReadIsolation.Of(context));
+        scan.RequireWhole();
         string name = context.Request.Query["topic"] is [{ } topic] ? topic : "records";
         string contentType = format == "csv" ? "text/csv; charset=utf-8" : "application/x-ndjson";
         using var download = new Download(context, contentType, $"{name}.{format}", slots.Memory, time)
@@ -27,7 +27,7 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
     {
         if (scan is { FirstUndecoded: null, MayFindUndecoded: true })
         {
-            scan = await scans.BeginAsync(context, IsolationLevel.ReadUncommitted);
+            scan = await scans.BeginAsync(context, ReadIsolation.Of(context));
             while (scan is { FirstUndecoded: null, MayFindUndecoded: true })
             {
                 await scan.StepAsync(_ => new(true));
@@ -73,7 +73,8 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
                     sendAsync,
                     topic,
                     decoder is null ? null : new(decoder, topic),
-                    scan.Transaction
+                    scan.Transaction,
+                    scan.PartitionCounts[topic]
                 );
                 await sendAsync();
                 writer.Reset();

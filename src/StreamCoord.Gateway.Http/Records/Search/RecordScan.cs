@@ -41,6 +41,12 @@ internal sealed class RecordScan(
 
     public IReadOnlyList<OffsetRange> Ranges => ranges;
 
+    /// <summary>The partition count of each topic.</summary>
+    public required IReadOnlyDictionary<string, int> PartitionCounts { get; init; }
+
+    /// <summary>Names partitions whose range ends early, at an open transaction.</summary>
+    public required IReadOnlyList<string> Withheld { get; init; }
+
     /// <summary>Includes the record that is being visited.</summary>
     public ScanTally Tally { get; private set; }
 
@@ -60,8 +66,18 @@ internal sealed class RecordScan(
         {
             Skipped = _skipped,
             Undecoded = tally.Undecoded,
-            Warnings = [.. filter.Warnings, .. tally.Warn($"{FirstUndecoded}. {_undecodedProblem}")],
+            IsPartial = tally.Undecoded > 0 || Withheld.Count > 0,
+            Warnings = [.. Withheld, .. filter.Warnings, .. tally.Warn($"{FirstUndecoded}. {_undecodedProblem}")],
         };
+
+    /// <summary>Refuses a request whose result would look whole without the <see cref="Withheld"/> records.</summary>
+    public void RequireWhole()
+    {
+        if (Withheld is [var first, ..])
+        {
+            throw new RequestException(GatewayErrors.Unavailable($"{first} Retry when it has ended, or select only earlier offsets."));
+        }
+    }
 
     /// <summary>Passes on the matches of one fetch. If records are unreadable, throws and moves the position past them.</summary>
     public async Task StepAsync(RecordVisitor visit)

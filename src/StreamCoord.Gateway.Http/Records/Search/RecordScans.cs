@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Client;
 using StreamCoord.Partitions;
@@ -17,6 +18,8 @@ internal sealed class RecordScans(
     TimeProvider time
 )
 {
+    private const int WithheldMax = 10;
+
     private readonly KeyFinder _finder = new(grains, new StreamCoordClientOptions { RetryTimeoutMs = 0 }, time);
 
     public static ApiParameter[] Parameters { get; } =
@@ -35,8 +38,13 @@ internal sealed class RecordScans(
         RecordFormats.ValueParameter,
     ];
 
-    public async Task<RecordScan> BeginAsync(HttpContext context, IsolationLevel isolation, ScanCursor? cursor = null)
+    /// <param name="context">The request.</param>
+    /// <param name="isolation">The isolation level.</param>
+    /// <param name="cursor">Where an earlier scan has stopped, or null.</param>
+    /// <param name="untilMs">If set, each partition is read only up to its first record of this time or a later one.</param>
+    public async Task<RecordScan> BeginAsync(HttpContext context, IsolationLevel isolation, ScanCursor? cursor = null, long? untilMs = null)
     {
+        ConcurrentQueue<string> withheld = [];
         var filter = new RecordFilter(context);
         var from = new Offset(RequestParameters.OptionalNumber(context, "from_offset") ?? 0);
         var to = new Offset(RequestParameters.OptionalNumber(context, "to_offset") ?? long.MaxValue);
@@ -54,7 +62,11 @@ internal sealed class RecordScans(
             limit,
             CreateSkipper(context, filter, topics),
             lifetime.ApplicationStopping
-        );
+        )
+        {
+            PartitionCounts = topics.ToDictionary(topic => topic.Name, topic => topic.Partitions.Count),
+            Withheld = [.. withheld.Order(StringComparer.Ordinal).Take(WithheldMax)],
+        };
 
         async Task<OffsetRange> FindRangeAsync(TopicPartition partition)
         {
@@ -62,7 +74,14 @@ internal sealed class RecordScans(
             try
             {
                 OffsetRange found = await reader.FindRangeAsync(partition, filter.FromMs, context.RequestAborted);
-                return new OffsetRange(partition, Offset.Max(found.From, first), Offset.Min(found.To, to)) { Isolation = isolation };
+                Offset end = untilMs is { } ms ? await reader.FindTimeAsync(found, ms, isAfter: false, context.RequestAborted) : found.To;
+                OffsetRange wanted = found.Between(Offset.Max(found.From, first), Offset.Min(end, to));
+                OffsetRange readable = await reader.NarrowAsync(wanted, isolation, waits: true, context.RequestAborted);
+                if (readable.Count < wanted.Count)
+                {
+                    withheld.Enqueue($"The records of {partition} from offset {readable.To} wait for an open transaction.");
+                }
+                return readable;
             }
             catch (OperationRefusedException refusal)
             {

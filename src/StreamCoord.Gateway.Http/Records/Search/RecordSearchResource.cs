@@ -4,7 +4,6 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Memory;
-using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Http.Records;
 
@@ -39,13 +38,13 @@ internal sealed class RecordSearchResource(RecordScans scans, RangeReader reader
         if (RequestParameters.Choice(context, "order", "oldest", "newest") == "oldest")
         {
             ScanCursor? start = cursor is null ? null : ScanCursor.Parse(cursor);
-            return new ForwardSearch(await scans.BeginAsync(context, IsolationLevel.ReadUncommitted, start), bytesMax);
+            return new ForwardSearch(await scans.BeginAsync(context, ReadIsolation.Of(context), start), bytesMax);
         }
         if (context.Request.Query["topic"].Count != 1)
         {
             RequestException.Throw(GatewayErrors.InvalidRequest("A search from the newest record needs exactly one topic."));
         }
-        RecordScan scan = await scans.BeginAsync(context, IsolationLevel.ReadUncommitted);
+        RecordScan scan = await scans.BeginAsync(context, ReadIsolation.Of(context));
         return await BackwardSearch.BeginAsync(
             scan,
             reader,

@@ -23,9 +23,9 @@ internal static class ConfigModels
         IEnumerable<SetConfig> inherited = inherits ? settings.Find(definition) : [];
         KafkaConfig model = Describe(
             definition.Name,
-            own ?? (inherits ? settings.ValueOf(definition) : null) ?? definition.Default,
+            own ?? (inherits ? settings.ValueOf(definition) : null) ?? definition.DefaultFor(topic.Configs),
             own is null ? [.. inherited] : [new SetConfig(definition.Name, own, ConfigSource.Topic), .. inherited],
-            definition.Default,
+            definition.DefaultFor(topic.Configs),
             definition.DefaultName
         ) with
         {

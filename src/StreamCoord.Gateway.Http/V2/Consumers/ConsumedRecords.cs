@@ -93,9 +93,10 @@ internal sealed class ConsumedRecords : IDisposable
             return;
         }
         _moves.Add((plan, next));
+        var outcomes = new TransactionOutcomes(reply, IsolationLevel.ReadCommitted);
         foreach (Range batch in Batches(reply.Data.Bytes.Span))
         {
-            Write(plan, reply.Data.Bytes.Span[batch], next);
+            Write(plan, reply.Data.Bytes.Span[batch], next, outcomes);
         }
         long heldBytes = _writer.BytesCommitted + _writer.BytesPending;
         if (heldBytes > RequestMemory.UncountedBytes)
@@ -120,10 +121,12 @@ internal sealed class ConsumedRecords : IDisposable
         Offset next = plan.From;
         ReadOnlySpan<byte> bytes = reply.Data.Bytes.Span;
         bool isFirst = Count == 0;
+        var outcomes = new TransactionOutcomes(reply, IsolationLevel.ReadCommitted);
         foreach (Range range in Batches(bytes))
         {
             using var reader = new RecordReader(bytes[range]);
-            while (!reader.Header.IsControl && reader.MoveNext(out RecordView record))
+            bool isShown = outcomes.Shows(reader.Header, bytes[range]);
+            while (isShown && reader.MoveNext(out RecordView record))
             {
                 if (record.Offset < plan.From)
                 {
@@ -168,10 +171,11 @@ internal sealed class ConsumedRecords : IDisposable
         return (next, null);
     }
 
-    private void Write(FetchPlan plan, ReadOnlySpan<byte> batch, Offset end)
+    private void Write(FetchPlan plan, ReadOnlySpan<byte> batch, Offset end, TransactionOutcomes outcomes)
     {
         using var reader = new RecordReader(batch);
-        while (!reader.Header.IsControl && reader.MoveNext(out RecordView record) && record.Offset < end)
+        bool isShown = outcomes.Shows(reader.Header, batch);
+        while (isShown && reader.MoveNext(out RecordView record) && record.Offset < end)
         {
             if (record.Offset < plan.From)
             {

@@ -99,7 +99,7 @@ internal sealed class ConsumerReader(
             );
         }
         long where = config.ResetTo == OffsetReset.Earliest ? OffsetTimestamps.Earliest : OffsetTimestamps.Latest;
-        OffsetReply reply = await _reads.FindOffsetAsync(partition, where, stop);
+        OffsetReply reply = await _reads.FindOffsetAsync(partition, where, IsolationLevel.ReadCommitted, stop);
         if (reply.Error == ErrorCode.None)
         {
             state.Begin(partition, reply.Offset, isCommitted: false);
@@ -119,7 +119,7 @@ internal sealed class ConsumerReader(
             }
             using MeteredFetch fetch = await _records.FetchAsync(
                 plan.Partition,
-                new FetchRequest(plan.From, Math.Min(records.WantedBytes, PartitionBytesMax), 0),
+                new FetchRequest(plan.From, Math.Min(records.WantedBytes, PartitionBytesMax), 0, IsolationLevel.ReadCommitted),
                 stop
             );
             isWell &= await TakeAsync(records, plan, fetch.Reply, stop);
@@ -188,7 +188,7 @@ internal sealed class ConsumerReader(
         {
             FetchReply reply = await TopicLookup
                 .Leader(grains, plan.Partition.Topic, plan.Partition.Partition)
-                .Fetch(new FetchRequest(plan.From, 1, waitMs));
+                .Fetch(new FetchRequest(plan.From, 1, waitMs, IsolationLevel.ReadCommitted));
             reply.Data.Dispose();
         }
         catch (Exception exception) when (FailureTranslation.Expected(exception) is not null)

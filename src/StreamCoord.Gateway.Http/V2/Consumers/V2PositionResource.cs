@@ -98,7 +98,7 @@ internal sealed class V2PositionResource(PartitionReads reads, ConsumerInstances
         (TopicPartition, Offset)[] positions = await Task.WhenAll(
             partitions.Select(async partition =>
             {
-                OffsetReply reply = await reads.FindOffsetAsync(partition, where, context.RequestAborted);
+                OffsetReply reply = await reads.FindOffsetAsync(partition, where, IsolationLevel.ReadCommitted, context.RequestAborted);
                 return reply.Error switch
                 {
                     ErrorCode.None => (partition, reply.Offset),
