@@ -132,7 +132,7 @@ public sealed class RecordImportTests
     public async Task Json_lines_are_whole_records()
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
-        host.Cluster.Create("t", 2);
+        host.Cluster.Create("t", 2, ("retention.ms", "-1"));
         const string Headers = """[{"name":"h","value":"x"},{"name":"b","value_base64":"/w=="},{"name":"n"}]""";
         Answer answer = await host.ImportAsync(
             "t",

@@ -73,7 +73,7 @@ internal static class RecordApi
         new(Get, "/v1/records:export", [.. selection.Parameters, ("format", format), ("decode", decode)]);
 
     public static ApiRoute<CopyResult> Copy(RecordSelection selection, string target) =>
-        new(Post, "/v1/records:copy", [.. selection.Parameters, ("target", target)]);
+        new(Post, "/v1/records:copy", [.. (selection with { Isolation = null }).Parameters, ("target", target)]);
 
     public static ApiRoute Import(string topic, ImportOptions? options = null) =>
         new(Post, $"/v1/topics/{topic}/records:import", options?.Parameters ?? []);

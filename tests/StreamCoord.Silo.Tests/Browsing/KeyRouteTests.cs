@@ -346,7 +346,7 @@ public sealed class KeyRouteTests(BrowsedServer server) : IClassFixture<BrowsedS
             await (value == "aborted" ? Task.Run(producer.AbortTransaction, Stop) : Task.CompletedTask);
         }
 
-        (RecordPreview[] hits, SearchProgress progress) = await server.SearchAsync($"topic={_topic}&key=k");
+        (RecordPreview[] hits, SearchProgress progress) = await server.SearchAsync($"topic={_topic}&key=k&isolation=read_uncommitted");
 
         Assert.Equal(["aborted", "open"], hits.Select(hit => hit.Value!.Text));
         Assert.True(progress.Skipped > 0);

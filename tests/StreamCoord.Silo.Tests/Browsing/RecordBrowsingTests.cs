@@ -135,11 +135,13 @@ public sealed class RecordBrowsingTests(BrowsedServer server) : IClassFixture<Br
 
         Assert.Equal(
             ["committed", "committed", "aborted"],
-            (await server.ListAllAsync("transacted", "limit=1")).Select(record => record.Value!.Text)
+            (await server.ListAllAsync("transacted", "limit=1&isolation=read_uncommitted")).Select(record => record.Value!.Text)
         );
 
         producer.BeginTransaction();
         await producer.ProduceAsync("transacted", new() { Value = "open" }, Stop);
+        RecordList committed = await server.GetAsync<RecordList>("/v1/topics/transacted/records");
+        Assert.Equal((2, 1), (committed.Records.Count, committed.Withheld));
         Assert.Equal(
             HttpStatusCode.ServiceUnavailable,
             await BrowsedServer.RefusalAsync(server.Api, "/v1/records:copy?topic=transacted&target=transacted")

@@ -17,11 +17,15 @@ internal sealed class AbsentKeyCheck(IServiceProvider services) : IAppendCheck
     /// <summary>How often an overruled append asks again, before its producer has to retry.</summary>
     private const int RoundsMax = 3;
 
+    /// <summary>Later appends wait too, so an unreachable partition must not hold them up for the timeout of a grain call.</summary>
+    private static readonly TimeSpan Patience = TimeSpan.FromSeconds(5);
+
     private readonly ConditionalWeakTable<PartitionLog, KeyClaims> _claims = [];
 
     // Resolved lazily, because the topics depend on the log services.
     private readonly Lazy<IPartitionTopics> _topics = new(services.GetRequiredService<IPartitionTopics>);
     private readonly Lazy<IGrainFactory> _grains = new(services.GetRequiredService<IGrainFactory>);
+    private readonly Lazy<TimeProvider> _time = new(services.GetRequiredService<TimeProvider>);
 
     public KeyClaims ClaimsOf(PartitionLog log) => _claims.GetOrCreateValue(log);
 
@@ -152,7 +156,7 @@ internal sealed class AbsentKeyCheck(IServiceProvider services) : IAppendCheck
         {
             (NewKey Key, Offset? From)[] asked = [.. open.Take(KeysRequest.QueriesLimit)];
             KeyQuery[] queries = [.. asked.Select(each => KeyQuery.Latest(each.Key.Bytes) with { From = each.From })];
-            KeysReply reply = await leader.ReadKeys(new KeysRequest(queries) { Claimant = claimant });
+            KeysReply reply = await leader.ReadKeys(new KeysRequest(queries) { Claimant = claimant }).WaitAsync(Patience, _time.Value);
             OperationRefusedException.ThrowIfFailed(reply.Error, $"{other}: {reply.Message}");
             foreach (KeyResult result in reply.Results)
             {
