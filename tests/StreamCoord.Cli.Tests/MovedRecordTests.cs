@@ -57,7 +57,7 @@ public sealed class MovedRecordTests
         using var http = new HttpClient { BaseAddress = site.Server.HttpAddress };
         string described = await http.GetStringAsync(new Uri("/topics/events", UriKind.Relative), TestContext.Current.CancellationToken);
         Assert.Contains("\"retention.ms\":\"-1\"", described);
-        await site.RunAsync("cluster config --set log.retention.ms=1000000000");
+        await site.RunAsync("cluster config --set log.retention.ms=1000000000 --yes");
         await Poll.ForAsync(() => site.TryAsync("get events 42"), result => result.Code == ExitCodes.Refused);
     }
 

@@ -85,7 +85,7 @@ public sealed class QuorumClusterTests : IAsyncDisposable
 
         await AwaitPartitionsAsync(all => all.DistinctBy(each => each.Leader).Count() == 3 && all.All(each => each.LaggingMax == 1));
         Assert.Contains("ReplicationFactor: 1", await RunAsync("topics describe scratch"), StringComparison.Ordinal);
-        await RunAsync("topics delete scratch");
+        await RunAsync("topics delete scratch --yes");
         await RunUnderLoadAsync("cluster grow");
 
         await AssertRefusedAsync("cluster remove 3", "3 of orders, ");

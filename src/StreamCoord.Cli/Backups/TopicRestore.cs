@@ -75,10 +75,12 @@ internal sealed class TopicRestore(
     private async Task ConfirmAsync(string topic, BackupManifest backup, ArchivedTopic source, List<string> found)
     {
         call.Terminal.Note($"The backup from {RestoreConflicts.TimeOf(backup)} has {RestoreConflicts.CountOf(source)} of topic '{topic}'.");
+        string warning = string.Join(call.Out.NewLine, found.Select(ForeignText.OneLine));
+        // If the only conflict is that the topic is empty, nothing can be read wrongly or run twice.
         await (
-            found is []
-                ? Task.CompletedTask
-                : LossConfirmation.RequireAsync(call, string.Join(call.Out.NewLine, found.Select(ForeignText.OneLine)))
+            found is [] ? Task.CompletedTask
+            : found is [_] && source.RecordsMax == 0 ? LossConfirmation.AskAsync(call, warning)
+            : LossConfirmation.RequireAsync(call, warning)
         );
     }
 

@@ -79,7 +79,7 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
         await strict.Partition(Copy).Maintain();
 
         Assert.Equal("0:a1 2:b2 3:c1 4:a2 5:d1", await strict.ReadAsync(Copy));
-        await strict.RunAsync($"{printed.Split("  streamcoord ")[1].Trim()} -c min.cleanable.dirty.ratio=1");
+        await strict.RunAsync($"{printed.Split("  streamcoord ")[1].Trim()} -c min.cleanable.dirty.ratio=1 --yes");
         Assert.Equivalent(
             (await Site.Server.Client.Topics.FindAsync(Name, Stop))!.Configs,
             (await strict.Server.Client.Topics.FindAsync(Copy, Stop))!.Configs,
