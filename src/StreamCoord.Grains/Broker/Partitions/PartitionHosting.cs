@@ -2,7 +2,6 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
-using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Embedding;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;

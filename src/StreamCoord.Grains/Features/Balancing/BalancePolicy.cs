@@ -3,7 +3,6 @@ using System.Text.Json.Serialization;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Topics;
-using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Balancing;
 
