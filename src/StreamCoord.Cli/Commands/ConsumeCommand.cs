@@ -106,7 +106,7 @@ internal static class ConsumeCommand
                     // By this, 'produce --json' decides whether the record keeps its partition.
                     record["partition_count"] = partitionCounts.TryGetValue(topic, out int count)
                         ? count
-                        : partitionCounts[topic] = (await TopicCommands.ListPartitionsAsync(call, topic)).Count();
+                        : partitionCounts[topic] = (await TopicCommands.ListPartitionsAsync(call, topic)).Count;
                 }
                 print(record);
                 stop.CancelAfter(timeoutMs);

@@ -1,9 +1,5 @@
 using System.Text;
-using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Jobs;
-using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
