@@ -1,5 +1,7 @@
 using System.Text;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
+using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
