@@ -8,9 +8,8 @@ namespace StreamCoord.Upgrade.Tests;
 [RunsIn(TestTier.Gate)]
 public sealed class NewDefaultsTests
 {
-    public static TheoryData<string> Releases { get; } = [.. OldFiles.Releases];
-
-    [Theory, MemberData(nameof(Releases))]
+    // The later releases have a mirror, which would connect to its old source.
+    [Theory, InlineData("07b5af1"), InlineData("b3bf390f")]
     public async Task AnOldDirectory_IsGuardedLikeANewOne(string release)
     {
         using OldFiles files = await OldFiles.UnpackAsync(release, OldFiles.Data);

@@ -6,6 +6,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Cli;
 using StreamCoord.Cli.Tests;
 using StreamCoord.EventSourcing;
+using StreamCoord.Grains.Mirrors;
 using StreamCoord.Groups;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
@@ -19,6 +20,7 @@ public sealed class OldDataTests : IAsyncDisposable
 {
     private const int CversionIndex = 5;
 
+    private readonly SilentSource _source = new();
     private OldFiles? _files;
     private StreamCoordServer? _server;
 
@@ -43,6 +45,7 @@ public sealed class OldDataTests : IAsyncDisposable
     {
         await (_server?.DisposeAsync() ?? default);
         _files?.Dispose();
+        _source.Dispose();
     }
 
     [Theory, MemberData(nameof(Sources))]
@@ -73,7 +76,7 @@ public sealed class OldDataTests : IAsyncDisposable
     }
 
     // The clock continues from when the data was written, so that nothing in it ever expires.
-    private static Task<StreamCoordServer> StartAsync(OldFiles files)
+    private Task<StreamCoordServer> StartAsync(OldFiles files)
     {
         var clock = new SettableClock(TimeProvider.System);
         clock.Set(DateTimeOffset.FromUnixTimeMilliseconds(files.Written.Time).AddMinutes(1) - clock.GetUtcNow());
@@ -82,7 +85,7 @@ public sealed class OldDataTests : IAsyncDisposable
             DataDirectory = files.DataDirectory,
             TimeProvider = clock,
             ConfigureServices = services =>
-                new SiloBuilder(services).AddStreamCoordEventSourcing("accounts", journal =>
+                new SiloBuilder(services.AddSingleton<RemoteClusters>(_source)).AddStreamCoordEventSourcing("accounts", journal =>
                     journal.AddEvent<Booked>().Topic = "sample-accounts"
                 ),
         };
@@ -181,6 +184,7 @@ public sealed class OldDataTests : IAsyncDisposable
     private async Task AssertMirrorAsync()
     {
         Assert.Matches("(?is)east.*paused", (await TryAsync("mirror status east")).Out);
+        Assert.Equal("127.0.0.1:1", _source.Servers);
         Assert.Contains("east", (await TryAsync("produce copied", "mine\n")).Error, StringComparison.Ordinal);
     }
 

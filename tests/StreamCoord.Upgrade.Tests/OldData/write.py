@@ -225,7 +225,6 @@ class Writer:
         self.tool("topics create copied --partitions 1 --url http://127.0.0.1:8081")
         records = self.produce("copied", [("a", "1"), ("b", "2")], **{"bootstrap.servers": "127.0.0.1:1"})
         self.state["topics"]["copied"] = {"configs": {}, "partitions": [records]}
-        # A paused mirror does not connect to its source, which the tests do not have.
         for line in ["create east --kafka 127.0.0.1:1 --topic copied", "sync east", "pause east"]:
             self.tool(f"mirror {line}")
         stop(source, signal.SIGTERM)

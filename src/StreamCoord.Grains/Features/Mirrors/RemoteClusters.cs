@@ -5,8 +5,8 @@ using StreamCoord.Security;
 namespace StreamCoord.Grains.Mirrors;
 
 /// <summary>Creates this silo's clients for other clusters. Thread-safe.</summary>
-internal sealed class RemoteClusters(KerberosInitiatorFactory initiators, TimeProvider time)
+internal class RemoteClusters(KerberosInitiatorFactory initiators, TimeProvider time)
 {
     /// <summary>Checks the settings, without connecting. The caller owns the result.</summary>
-    public KafkaCluster Open(MirrorSource access, ClusterRole role) => new(access, role, time, initiators);
+    public virtual KafkaCluster Open(MirrorSource access, ClusterRole role) => new(access, role, time, initiators);
 }
