@@ -1,7 +1,6 @@
 using System.Text;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
