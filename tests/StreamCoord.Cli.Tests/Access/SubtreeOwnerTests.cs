@@ -165,7 +165,10 @@ public sealed class SubtreeOwnerTests(SubtreeOwnerTests.Server server) : IClassF
         await shop.SetAsync($"{Top}/a", "secret", cancellationToken: Stop);
         await other.EnsurePathAsync($"{Top}-other", Stop);
 
-        Assert.Equal($"{Top}-other", (await watch.ReadAsync(Stop).FirstAsync(change => change.Path.StartsWith(Top), Stop)).Path);
+        Assert.Equal(
+            $"{Top}-other",
+            (await watch.ReadAsync(Stop).FirstAsync(change => change.Path.StartsWith(Top, StringComparison.Ordinal), Stop)).Path
+        );
         ZNodeException refusal = await Assert.ThrowsAnyAsync<ZNodeException>(() =>
             other.MultiAsync([new SetDataOperation($"{Top}-other", null), new SetDataOperation($"{Top}/a", null)], Stop)
         );

@@ -96,14 +96,6 @@ public sealed class RunningClusterTests : IAsyncDisposable
             await RollAsync(silo => [secrets, "--secure", .. SecurePorts(silo), $"--StreamCoord:Kafka:Listeners={Secure(silo)}"]);
         });
 
-        foreach (
-            string line in (await AwaitReportAsync("znodes setAcl")).Lines.Where(line =>
-                line.Contains("znodes setAcl", StringComparison.Ordinal)
-            )
-        )
-        {
-            (await RunAsync(line.Trim().Split(' ', 2)[1].Replace("<user>", "billing", StringComparison.Ordinal))).Done();
-        }
         await AwaitReportAsync("Every port needs TLS and a login.", "quorum");
 
         string[] SecurePorts(int silo) =>
