@@ -177,13 +177,19 @@ public sealed class RightsTests : IAsyncLifetime
     public async Task KafkaClients_NeitherSeeNorDeleteAclsOnSubjects()
     {
         (await AllowAsync("alice", "read", "--subject", "a/b", "--topic", "t")).Done();
+        (await AllowAsync("ANONYMOUS", "alter", "--cluster")).Done();
         using IAdminClient admin = new AdminClientBuilder(
             new AdminClientConfig { BootstrapServers = _server.Server.BootstrapServers }
         ).Build();
         var all = new Kafka.AclBindingFilter
         {
             PatternFilter = new() { Type = Kafka.ResourceType.Any, ResourcePatternType = Kafka.ResourcePatternType.Any },
-            EntryFilter = new() { Operation = Kafka.AclOperation.Any, PermissionType = Kafka.AclPermissionType.Any },
+            EntryFilter = new()
+            {
+                Principal = "User:alice",
+                Operation = Kafka.AclOperation.Any,
+                PermissionType = Kafka.AclPermissionType.Any,
+            },
         };
 
         Assert.Single((await admin.DescribeAclsAsync(all)).AclBindings);
