@@ -13,8 +13,8 @@ x-silo: &silo
 
 x-environment: &environment
   StreamCoord__DataDirectory: /data
-  # No TLS and no logins: the ports are published on loopback only.
-  StreamCoord__Security__Enabled: "false"
+  # No TLS and no logins: the ports are published on loopback only. Volumes that secure.yaml has secured are refused.
+  StreamCoord__Security__Enabled: unchanged
   StreamCoord__Cluster__Nodes: 172.28.5.11,172.28.5.12,172.28.5.13
   StreamCoord__Kafka__ListenerSecurityProtocolMap: INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT
   StreamCoord__ZooKeeper__Endpoint: 0.0.0.0:2181

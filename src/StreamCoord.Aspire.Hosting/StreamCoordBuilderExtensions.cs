@@ -34,7 +34,7 @@ public static class StreamCoordBuilderExtensions
             .WithHttpEndpoint(name: Http, targetPort: 8080)
             .WithSetting("DataDirectory", DataPath)
             // The silo listens on all addresses of its container, but Aspire offers the ports only to the app's own resources.
-            .WithSetting("Security:Enabled", "false")
+            .WithSetting("Security:Enabled", "unchanged")
             .WithSetting("Kafka:ListenerSecurityProtocolMap", "INTERNAL:PLAINTEXT")
             .WithExpression("Kafka:Listeners", $"PLAINTEXT://{silo.BindingOf(Kafka)},INTERNAL://{silo.BindingOf(InternalKafka)}")
             .WithExpression(

@@ -141,7 +141,7 @@ public sealed class AspireTests
         Assert.Equal("streams:9093", (await ConfigurationOfAsync(container))["ConnectionStrings:streams"]);
         Assert.Equal("streams:30000", (await ConfigurationOfAsync(container))["STREAMS_GATEWAY"]);
         Assert.Equal("PLAINTEXT://localhost:19092,INTERNAL://streams:9093", silo["StreamCoord:Kafka:AdvertisedListeners"]);
-        Assert.Equal(isSecure, bool.Parse(silo["StreamCoord:Security:Enabled"]!));
+        Assert.Equal(isSecure ? "true" : "unchanged", silo["StreamCoord:Security:Enabled"]);
         var options = new StreamCoordServerOptions();
         foreach ((string key, string? value) in silo.Where(setting => setting.Value != "/data"))
         {

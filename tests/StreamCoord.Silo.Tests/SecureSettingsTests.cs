@@ -44,6 +44,21 @@ public sealed class SecureSettingsTests : IDisposable
     }
 
     [Fact]
+    public void Unchanged_AllowsAnOpenListener_ButOpensNoSecuredDirectory()
+    {
+        string[] options = ["--StreamCoord:ZooKeeper:Endpoint=0.0.0.0:1", "--StreamCoord:Security:Enabled=unchanged"];
+        Assert.False(Choose(options).IsEnabled);
+
+        File.WriteAllText(_directory.Combine("secured"), "");
+
+        IConfiguration configuration = new ConfigurationBuilder()
+            .AddInMemoryCollection(CommandLine.Parse(["--data", _directory.Path, .. options]))
+            .Build();
+        StartRefusedException refusal = Assert.Throws<StartRefusedException>(() => SecureSettings.Apply(configuration));
+        Assert.Contains("was secured", refusal.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public void AClusterOnLoopback_NeedsNoChoice() =>
         Assert.False(Choose("--cluster=localhost:7001,localhost:7002", "--StreamCoord:Cluster:Endpoint=[::1]:7001").IsEnabled);
 

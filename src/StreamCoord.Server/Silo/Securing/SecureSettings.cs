@@ -36,6 +36,10 @@ internal sealed class SecureSettings
 
     private bool _isGiven;
 
+    // Compose and Aspire must choose for their containers' listeners on every start. With false, a user who once forgets the overlay that
+    // secures the silo would open its data. This value allows the listeners, but not that.
+    private bool _isUnchanged;
+
     /// <summary>
     /// <c>Security:Enabled</c>: whether every port needs TLS and a login (<c>--secure</c>); must be set for a listener outside loopback.
     /// Every request then needs an ACL too.
@@ -54,10 +58,16 @@ internal sealed class SecureSettings
     /// <value>None.</value>
     public IReadOnlyList<string> Hosts { get; private init; } = [];
 
-    public static SecureSettings Read(SettingsReader settings) =>
-        new()
+    private bool MayUseSecuredData => _isGiven && !_isUnchanged;
+
+    public static SecureSettings Read(SettingsReader settings)
+    {
+        string? choice = settings.Text(Key, "false", accepted: "true, false or unchanged");
+        bool isUnchanged = string.Equals(choice, "unchanged", StringComparison.OrdinalIgnoreCase);
+        return new()
         {
-            IsEnabled = settings.Flag(Key, false),
+            IsEnabled = !isUnchanged && settings.Flag(Key, false),
+            _isUnchanged = isUnchanged,
             _isGiven = settings.Given.ContainsKey(Key),
             Files = settings.Place(DirectoryKey, accepted: "a directory") is { } path
                 ? new SecurityFiles(Path.TrimEndingDirectorySeparator(Path.GetFullPath(path)))
@@ -67,6 +77,7 @@ internal sealed class SecureSettings
                 StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries
             ),
         };
+    }
 
     /// <summary>Completes a configuration before it is read. A single silo creates its files the first time.</summary>
     /// <param name="configuration">The configuration to change.</param>
@@ -78,7 +89,7 @@ internal sealed class SecureSettings
             configuration.GetSection(OptionNames.Root),
             NodeOptions.Read(settings).DataDirectory
         );
-        if (!Read(settings)._isGiven && File.Exists(Path.Combine(data, MarkerName)))
+        if (!Read(settings).MayUseSecuredData && File.Exists(Path.Combine(data, MarkerName)))
         {
             throw RefuseOpening($"The data directory '{data}' was secured");
         }
@@ -149,7 +160,7 @@ internal sealed class SecureSettings
     /// <summary>Records whether a directory is secured, before any port opens.</summary>
     public void Mark(DataDirectory directory)
     {
-        if (!_isGiven && RestoredBackup.Find(directory.Path)?.Manifest.Secured == true)
+        if (!MayUseSecuredData && RestoredBackup.Find(directory.Path)?.Manifest.Secured == true)
         {
             throw RefuseOpening($"The backup in '{directory.Path}' is of a secured cluster");
         }
