@@ -23,16 +23,12 @@ public sealed class DescribeConfigsTests(SiloFixture fixture) : TopicTests(fixtu
         ResourceAnswer answer = await DescribeAsync(Topic, TopicName, version);
 
         Assert.Equal((0, Topic, TopicName), ((int)answer.ErrorCode, answer.ResourceType, answer.ResourceName));
-        // A new cluster has its own default for an undo.
         Assert.Equal(
-            TopicConfigs.All.Select(config => (config.Name, config.Name == TopicConfigs.UndoMs ? "86400000" : config.Default)),
+            TopicConfigs.All.Select(config => (config.Name, config.Default)),
             answer.Configs.Select(config => (config.Name, config.Value!))
         );
         Assert.All(answer.Configs, config =>
-            Assert.Equal(
-                (config.Name == TopicConfigs.UndoMs ? 4 : 5, false, false),
-                ((int)config.ConfigSource, config.ReadOnly, config.IsSensitive)
-            )
+            Assert.Equal((5, false, false), ((int)config.ConfigSource, config.ReadOnly, config.IsSensitive))
         );
     }
 

@@ -24,7 +24,8 @@ public sealed class ShareGroupTests(SiloFixture fixture) : TopicTests(fixture)
         Assert.Equal(ErrorCode.None, await AnswerAsync("a", "0-3:1,2,2,3 4-9:1"));
         Assert.Equal("1-2 d2, 13-20 d1", await TakeAsync("b", 10));
         Assert.Equal("21-29 d1", await TakeAsync("a", 1, mode: 0));
-        Assert.Equal((1, 22), await ProgressAsync());
+        // The rejected record counts until its dead letter is written.
+        await Poll.UntilAsync(async () => await ProgressAsync() == (1, 22));
     }
 
     [Theory]

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
@@ -134,10 +135,12 @@ public sealed class ZNodeClientGrainTests
             ZNodeError.AuthFailed,
             (await second.ResumeSession(session.Session, new byte[16], 10_000, new Zxid(long.MaxValue))).Error
         );
-        Task<ZNodeReply> resumed = second.ResumeSession(session.Session, session.Password, 10_000, opened.Zxid.Next());
+        // Far enough ahead that the silo's own writes at startup do not reach it.
+        var seen = new Zxid(opened.Zxid.Value + 50);
+        Task<ZNodeReply> resumed = second.ResumeSession(session.Session, session.Password, 10_000, seen);
         Assert.True((await first.Request(new ExistsOperation("/"), watch: false)).IsOk);
         Assert.False(resumed.IsCompleted);
-        Assert.True((await silo.MustAsync(new CreateOperation("/next", null, AclEntry.Open))).Zxid > opened.Zxid);
+        await Poll.UntilAsync(async () => (await silo.MustAsync(new SetDataOperation("/", null))).Zxid >= seen, pauseMsMax: 1);
         Assert.True((await resumed).IsOk);
         Assert.True((await second.Ping()).IsOk);
         GC.KeepAlive(observer);
