@@ -32,6 +32,11 @@ internal sealed record HttpCaller(Principal Principal, string Host, ISecuritySto
             Principal == Principal.Anonymous
                 ? GatewayErrors.Unauthenticated(
                     "Authentication is required. Send a Basic Authorization header with a Kafka user and password."
+                        + (
+                            code == ErrorCode.ClusterAuthorizationFailed && Options.SuperUsers.Count == 0
+                                ? " To add the first users and ACLs, name a super user in StreamCoord:Authorization:SuperUsers."
+                                : ""
+                        )
                 )
                 : GatewayErrors.Of(code, $"{Principal} is not authorized for this operation on {what}.")
         );
