@@ -76,7 +76,7 @@ public sealed partial class ShareConfigs(ShareOptions options)
                 text is "earliest" or "latest" || (AgeOf(text) is not null && !MonthsOrYears.IsMatch(text))
             ),
         },
-        Word(Isolation, ["read_uncommitted", "read_committed"], "Whether records of open and aborted transactions are delivered."),
+        Word(Isolation, ["read_committed", "read_uncommitted"], "Whether records of open and aborted transactions are delivered."),
         Flag(Renewal, "true", "Whether workers can renew their locks."),
         Word(BackoffMode, ["off", "fixed", "exponential"], "Whether a record waits after a failed delivery."),
         Int(BackoffMs, 2_000, 0, int.MaxValue, "The wait after the first failed delivery."),

@@ -166,7 +166,6 @@ public sealed class QueueTests(QueueServer fixture) : QueueScenario(fixture)
     [Fact]
     public async Task AbortedAndDeletedRecords_AreSkipped_AndARecreatedTopicStartsAnew()
     {
-        await ConfigureAsync(new ConfigChange(ShareConfigs.Isolation, "read_committed"));
         await ProduceAsync(Job("deleted"));
         await AnswerAsync("retry", await TakeAsync("deleted", 1));
         await Client.Topics.DeleteRecordsAsync(new(Name, 0), new Offset(1), Stop);

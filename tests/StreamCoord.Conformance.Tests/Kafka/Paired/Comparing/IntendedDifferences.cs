@@ -48,6 +48,13 @@ internal static class IntendedDifferences
             In(ConfigApis, @"\w+\.Configs\.(Value|Synonyms.*)", when: found => found.Place.Contains("'flush.", StringComparison.Ordinal))
         ),
         new(
+            "`share.isolation.level` is `read_committed` by default.",
+            "A share consumer cannot choose its isolation, and must not do the work of an aborted transaction.",
+            In(ConfigApis, @"\w+\.Configs\.(Value|Synonyms.*)", when: found =>
+                found.Place.Contains("'share.isolation.level'", StringComparison.Ordinal)
+            )
+        ),
+        new(
             "An unset `min.insync.replicas` is described as a default, not as a dynamic config of the cluster.",
             "Kafka's controller writes that config itself. StreamCoord leaves it unset.",
             In(ConfigApis, @"\w+\.Configs\.(ConfigSource|Synonyms.*)", when: found =>
