@@ -172,12 +172,13 @@ public sealed class BalanceTests : IAsyncDisposable
     }
 
     [Fact]
-    public async Task AnOlderCluster_MovesNothingUntilAsked_AndKafkasThrottlesAct()
+    public async Task AClusterWithBalancingOff_MovesNothingUntilAsked_AndKafkasThrottlesAct()
     {
         _cluster.Settings.Remove("Cluster:Nodes");
         await _cluster.StartAsync(1);
         await FillAsync(factor: 1);
         Assert.Contains("standalone", await RunAsync("cluster balance status"), StringComparison.Ordinal);
+        await RunAsync("cluster balance mode off");
         await _cluster.StopAsync(1);
         _cluster.Settings["Cluster:Nodes"] = _cluster.Nodes;
         await _cluster.StartAsync(1, 2, 3);

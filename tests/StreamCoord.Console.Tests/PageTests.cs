@@ -234,11 +234,11 @@ public sealed class PageTests(SampleCluster sample)
 
         await tab.OpenDialogAsync("Pause moves");
         await tab.ClickAsync("Pause moves");
-        await tab.ShowsAsync("Mode: off, paused");
+        await tab.ShowsAsync("Mode: continuous, paused");
 
         await tab.OpenDialogAsync("Resume moves");
         await tab.ClickAsync("Resume moves");
-        await Expect(tab.Page.Locator("h2:text-is('Mode: off')")).ToBeVisibleAsync();
+        await Expect(tab.Page.Locator("h2:text-is('Mode: continuous')")).ToBeVisibleAsync();
     }
 
     private async Task VisitAllAsync(ColorScheme scheme, int width)

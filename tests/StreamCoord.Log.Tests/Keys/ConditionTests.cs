@@ -45,7 +45,8 @@ public sealed class ConditionTests
     }
 
     [Theory]
-    [InlineData(false, ConditionHandling.IfIndexed, ErrorCode.None)]
+    [InlineData(false, ConditionHandling.IfIndexed, ErrorCode.InvalidRecord)]
+    [InlineData(false, ConditionHandling.Ignored, ErrorCode.None)]
     [InlineData(false, ConditionHandling.Required, ErrorCode.InvalidRequest)]
     [InlineData(true, ConditionHandling.Required, ErrorCode.PolicyViolation)]
     [InlineData(true, ConditionHandling.Ignored, ErrorCode.None)]
