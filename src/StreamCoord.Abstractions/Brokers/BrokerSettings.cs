@@ -80,6 +80,13 @@ public sealed class BrokerSettings
         return new BrokerSettings(own, OfAllBrokers, _layers[^1].Values);
     }
 
+    /// <summary>Returns the settings of a broker without configs of its own, after valid changes of the cluster-wide configs.</summary>
+    internal BrokerSettings WithShared(IReadOnlyList<ConfigChange> changes)
+    {
+        _ = BrokerConfigTable.TryChange(OfAllBrokers, changes, out Dictionary<string, string> shared);
+        return new BrokerSettings(Nothing, shared, _layers[^1].Values);
+    }
+
     /// <summary>The values set for a name, highest precedence first.</summary>
     public IEnumerable<SetConfig> Find(string name) => Find([name]);
 

@@ -113,6 +113,20 @@ public sealed class ScriptGuardTests(UndoSite fixture) : IClassFixture<UndoSite>
     }
 
     [Fact]
+    public async Task RemovingAClustersSettingThatKeepsRecords_IsRefusedInAScript()
+    {
+        await using Site own = await Site.StartAsync();
+        await own.RunAsync("cluster config --set log.retention.ms=-1");
+        await own.RunAsync("produce archive", "a\n");
+
+        Assert.Contains("or add --yes.", await own.RefusalOfAsync("cluster config --set log.retention.ms="), StringComparison.Ordinal);
+
+        await own.RunAsync("cluster config --set log.retention.ms= --yes");
+        await own.RunAsync("cluster config --set log.cleanup.policy=compact --yes");
+        Assert.Contains("or add --yes.", await own.RefusalOfAsync("cluster config --set log.cleanup.policy="), StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task WhatCanBeUndone_NeedsNoFlag()
     {
         await Site.RunAsync("topics create harmless -c retention.ms=3600000");

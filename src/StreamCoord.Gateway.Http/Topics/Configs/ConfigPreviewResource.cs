@@ -53,12 +53,17 @@ internal sealed class ConfigPreviewResource(
             // The change itself is refused, or is of a config that only one broker can have.
             return new RecordLoss(0, null);
         }
-        (BrokerSettings present, BrokerSettings wanted) = (settings.Current, settings.Current.With(changes));
-        return await CountAsync(
-            (await TopicCatalogue.ListAsync(grains)).Select(topic =>
-                (topic, RetentionChange.Between(present.Complete(topic.Configs), wanted.Complete(topic.Configs)))
-            )
-        );
+        // The request does not say whether it is for one broker or for the cluster. A removal uncovers another value in each case.
+        BrokerSettings current = settings.Current;
+        RecordLoss ofCluster = await CompareAsync(current.WithShared([]), current.WithShared(changes));
+        return ofCluster.Warning is null ? await CompareAsync(current, current.With(changes)) : ofCluster;
+
+        async Task<RecordLoss> CompareAsync(BrokerSettings present, BrokerSettings wanted) =>
+            await CountAsync(
+                (await TopicCatalogue.ListAsync(grains)).Select(topic =>
+                    (topic, RetentionChange.Between(present.Complete(topic.Configs), wanted.Complete(topic.Configs)))
+                )
+            );
     }
 
     private async Task<string?> WarnOfRowsAsync(string topic, long retentionMs, CancellationToken stop)
