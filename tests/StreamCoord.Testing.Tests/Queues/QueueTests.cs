@@ -77,6 +77,15 @@ public sealed class QueueTests(QueueServer fixture) : QueueScenario(fixture)
     }
 
     [Fact]
+    public async Task AGroupWithoutAFailure_HasNoDeadLetters()
+    {
+        await ProduceAsync(Job("fine"));
+        await AnswerAsync("complete", await TakeAsync("fine", 1));
+
+        Assert.Empty(await ListAsync("dead"));
+    }
+
+    [Fact]
     public async Task Delays_HoldUpOnlyTheirKey_AndOutlastTheLeader()
     {
         await ConfigureAsync(new ConfigChange(ShareConfigs.KeyOrder, "true"));

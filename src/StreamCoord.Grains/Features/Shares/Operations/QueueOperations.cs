@@ -11,6 +11,7 @@ internal sealed class QueueOperations(
     IShareJobs jobs,
     IResetPlanner planner,
     ConsumerLetters consumers,
+    DeadLetterTopics letterTopics,
     TimeProvider time,
     IEventLog? events = null
 ) : IQueueOperations
@@ -46,7 +47,7 @@ internal sealed class QueueOperations(
         ?? (
             shares.SettingsOf(groupId).DeadLetterTopic is { } name
                 ? new(groupId, name, await shares.FindTopicAsync(name), IsQueue: true)
-                : await consumers.FindLeftBehindAsync(groupId)
+                : await consumers.FindLeftBehindAsync(groupId) ?? await FindUnusedAsync(groupId)
         );
 
     public Task<long> CountLettersAsync(LetterSelection selection, CancellationToken stop) =>
@@ -105,6 +106,12 @@ internal sealed class QueueOperations(
         }
         return reply;
     }
+
+    // A share group without settings gets its topic with its first failure. Until then it has no letters, like a consumer group.
+    private async Task<LetterSource?> FindUnusedAsync(string groupId) =>
+        !shares.SettingsOf(groupId).DropsFailed && (await grains.GetGrain<IShareGroupGrain>(groupId).Describe()).Error == ErrorCode.None
+            ? new(groupId, letterTopics.DefaultOf(groupId), Topic: null, IsQueue: false)
+            : null;
 
     private void Audit(string groupId, string action, long count, string noun)
     {
