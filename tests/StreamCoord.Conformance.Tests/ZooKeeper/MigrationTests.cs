@@ -40,9 +40,10 @@ public sealed class MigrationTests(ITestOutputHelper output) : IDisposable
         await using ITestSilo silo = await InProcessSilo.StartAsync(_directory.Combine("silo"));
         Assert.False(await AcceptsAsync(silo.ZooKeeper, 900L << 32));
 
-        JsonNode rehearsal = await StepAsync(silo);
+        // Both leave out the reserved paths, so their results are incomplete.
+        JsonNode rehearsal = await StepAsync(silo, expected: ExitCodes.Refused);
         Assert.StartsWith("NoNode", (await ImportTests.RunAsync(silo, "znodes", "get", "/app")).Error);
-        JsonNode import = await StepAsync(silo);
+        JsonNode import = await StepAsync(silo, expected: ExitCodes.Refused);
 
         Assert.Equal((fuzzy, (int)rehearsal["znodes"]!), ((string)import["snapshot"]!, (int)import["znodes"]!));
         Assert.InRange(Convert.ToInt64((string)import["source_zxid"]!, 16), seen, long.MaxValue);
