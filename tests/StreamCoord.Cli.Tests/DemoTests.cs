@@ -30,7 +30,7 @@ public sealed class DemoTests
                 () => Tool.RunAsync(["consume", "sensor-alerts", "--from-beginning", "--exit", .. url]),
                 alerts => alerts.Out.Contains("E+", StringComparison.Ordinal)
             );
-            (await Tool.RunAsync(["topics", "alter", "sensor-readings", "--partitions", "3", .. url])).Done();
+            (await Tool.RunAsync(["topics", "alter", "sensor-readings", "--partitions", "3", "--yes", .. url])).Done();
             await Poll.ForAsync(
                 () => printed.ReadLineAsync(stop.Token).AsTask(),
                 line => line!.Contains("alerting cannot run", StringComparison.Ordinal)
