@@ -1,6 +1,6 @@
 namespace StreamCoord.Partitions;
 
-/// <summary>What had become of a record's transaction when the record was read.</summary>
+/// <summary>The state of a record's transaction when the record was read.</summary>
 public enum TransactionOutcome : byte
 {
     /// <summary>The transaction was committed, or the record is in none.</summary>
