@@ -35,7 +35,10 @@ internal sealed class DeadLettersResource(IGrainFactory grains, IQueueOperations
     public async Task<RedriveResult> RedriveAsync(HttpContext context, JobSelection selection)
     {
         LetterSelection letters = await SelectAsync(context, selection);
-        context.RequireGroup(AclOperation.Read, ReaderOf(context));
+        if (MayHaveLetters(letters.Source))
+        {
+            context.RequireGroup(AclOperation.Read, ReaderOf(context));
+        }
         string? denied = null;
         JobReport report = await operations.RedriveAsync(letters, MayWrite, context.RequestAborted);
         if (report.Changed == 0 && denied is not null)
@@ -52,6 +55,9 @@ internal sealed class DeadLettersResource(IGrainFactory grains, IQueueOperations
         }
     }
 
+    // A group's topic may be created only with its first letter, and gets its ACLs then. Until that, there is nothing to protect.
+    private static bool MayHaveLetters(LetterSource source) => source.IsQueue || source.Topic is not null;
+
     private static string ReaderOf(HttpContext context) => ShareIds.LetterReaderOf(RequestParameters.Group(context));
 
     private async Task<LetterSelection> SelectAsync(HttpContext context, JobSelection selection) =>
@@ -67,7 +73,10 @@ internal sealed class DeadLettersResource(IGrainFactory grains, IQueueOperations
                 GatewayErrors.InvalidRequest($"Group '{group}' has no dead letter topic, so it drops jobs that fail.")
             );
         }
-        context.RequireTopic(AclOperation.Read, source.TopicName);
+        if (MayHaveLetters(source))
+        {
+            context.RequireTopic(AclOperation.Read, source.TopicName);
+        }
         return source.Problem is { } problem ? throw new RequestException(GatewayErrors.InvalidRequest(problem)) : source;
     }
 }
