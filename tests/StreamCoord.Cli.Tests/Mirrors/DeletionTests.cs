@@ -47,16 +47,15 @@ public sealed class DeletionTests(TwoSites sites) : MirrorTest(sites)
         await Target.RunAsync($"topics delete {Name} --yes");
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
-    public async Task APermanentDeletion_ThatCouldNotBeRefused_IsAProblem()
+    [Fact]
+    public async Task ARequestByZNode_DeletesNoCopyThatCannotBeKept()
     {
-        await using Site target = await Site.StartAsync();
-        await target.RunAsync($"mirror create {Name} {Flags()}");
-        await target.RunAsync($"mirror sync {Name} {Patient}");
-        await target.RunAsync($"topics alter {Name} {Kept}");
+        await StartAsync("a");
+        await Target.RunAsync($"topics alter {Name} {Kept}");
 
-        await target.RunAsync($"znodes create /admin/delete_topics/{Name}");
+        await Target.RunAsync($"znodes create /admin/delete_topics/{Name}");
 
-        await Poll.ForAsync(() => target.TryAsync("problems"), list => list.Out.Contains($"deleted topic '{Name}' are gone"));
+        await Poll.ForAsync(() => Target.RunAsync("znodes ls /admin/delete_topics"), left => !left.Contains(Name));
+        Assert.Equal("0:a", await Target.ReadAsync(Name));
     }
 }

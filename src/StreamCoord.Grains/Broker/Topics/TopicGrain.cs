@@ -220,7 +220,7 @@ internal sealed partial class TopicGrain(
     public Task<TopicReply> Delete() =>
         ChangeMeantAsync(async topic =>
             _stored is null || TopicHandle.IsMeant(_stored.Czxid)
-                ? await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await removal.CheckAsync(topic) ?? await DeleteAsync(topic)
+                ? await CheckRulesAsync(new TopicChange.Delete(topic)) ?? await DeleteAsync(topic)
                 : Unknown()
         );
 

@@ -27,16 +27,6 @@ internal sealed class TopicRemoval(
     IEventLog? events = null
 )
 {
-    /// <summary>Refuses a deletion that could not be undone although the settings ask for that.</summary>
-    public async Task<TopicReply?> CheckAsync(TopicDescription topic) =>
-        period is not null && await period.FindObstacleAsync(topic.TopicId, topic.Configs) is { } obstacle
-            ? TopicReply.Refused(
-                ErrorCode.PolicyViolation,
-                $"Topic '{topic.Name}' was not deleted: that could not be undone, because {obstacle}. To delete it permanently, first run "
-                    + $"'streamcoord topics alter {topic.Name} --config {TopicConfigs.UndoMs}=0'."
-            )
-            : null;
-
     /// <summary>Keeps or purges a topic whose deletion is requested, and frees its name. For the topic's grain.</summary>
     public async Task FinishAsync(string name, StoredTopic stored, Origin? by)
     {
