@@ -233,7 +233,8 @@ public static class TransactionRules
 
     /// <summary>
     /// Exhausts the epochs of a state whose successors may be lost. That fences every producer that they have named, and the next one gets
-    /// a new producer id. A decision keeps its epoch for its markers, which must not end a later transaction.
+    /// a new producer id. A decision keeps its epoch for its markers, which must not end a later transaction. An open
+    /// transaction can no longer commit, so it is overdue: readers would otherwise wait for its timeout.
     /// </summary>
     public static TransactionImage Retire(TransactionImage image) =>
         image.IsDecided
@@ -248,6 +249,7 @@ public static class TransactionRules
                 PreviousProducerId = TransactionImage.NoProducer,
                 RaisesEpoch = false,
                 IsRetiring = false,
+                TimeoutMs = image.State == TransactionState.Ongoing ? 0 : image.TimeoutMs,
             };
 
     /// <summary>Ends a timed-out transaction, assuming that the wall clock was never adjusted.</summary>

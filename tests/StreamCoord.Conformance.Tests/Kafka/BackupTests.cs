@@ -90,7 +90,8 @@ public sealed class BackupTests : IDisposable
         using IConsumer<string, string> again = ConsumerOf(restored, "readers");
         Assert.Equal(7, again.Committed([new KafkaPartition("read", 0)], Limit).Single().Offset.Value);
         Assert.Equal([0, 2, 4, 5, 6, 7, 8, 9], (await TakeAsync(restored, "read")).Select(job => job.Record.Offset));
-        // The transaction that was open at backup time is aborted when its producer reconnects or it times out.
+        // The transaction that was open at backup time is aborted, although its producer is away and its timeout is far off.
+        await Poll.UntilAsync(() => again.QueryWatermarkOffsets(new KafkaPartition("decided", 0), Limit).High == 6);
         using IProducer<string, string> returned = BeginTransaction(restored, "open");
         returned.CommitTransaction();
         again.Assign(new KafkaPartitionOffset(new KafkaPartition("decided", 0), KafkaOffset.Beginning));
@@ -138,11 +139,13 @@ public sealed class BackupTests : IDisposable
     private static IProducer<string, string> BeginTransaction(SiloProcess silo, string id)
     {
         IProducer<string, string> producer = new ProducerBuilder<string, string>(
-            new ProducerConfig { BootstrapServers = silo.Kafka, TransactionalId = id }
-        )
-            .SetLogHandler((_, _) => { })
-            .SetErrorHandler((_, _) => { })
-            .Build();
+            new ProducerConfig
+            {
+                BootstrapServers = silo.Kafka,
+                TransactionalId = id,
+                TransactionTimeoutMs = 900_000,
+            }
+        ).SetLogHandler((_, _) => { }).SetErrorHandler((_, _) => { }).Build();
         producer.InitTransactions(Limit);
         producer.BeginTransaction();
         producer.Produce("decided", new Message<string, string> { Key = id, Value = id });
