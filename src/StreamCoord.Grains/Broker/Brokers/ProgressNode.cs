@@ -16,7 +16,10 @@ internal sealed class ProgressNode<T>(ServiceTree tree, string path, string clus
     /// <summary>The last transaction of the backup that this data directory was restored from. The original may have the same id.</summary>
     public long RestoredZxid { get; init; }
 
-    /// <summary>Returns null if there is no progress, or if it came from another cluster with a backup.</summary>
+    /// <summary>Selects what still holds of the progress that came from another cluster with a backup. By default, nothing does.</summary>
+    public Func<T, T?> Inherit { get; init; } = _ => null;
+
+    /// <summary>Returns null if there is no progress.</summary>
     public async Task<T?> ReadAsync()
     {
         ZNodeReply reply = await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation(path));
@@ -28,7 +31,9 @@ internal sealed class ProgressNode<T>(ServiceTree tree, string path, string clus
         Require(reply, "read");
         _version = reply.Stat!.Value.Version;
         Stored? stored = JsonSerializer.Deserialize<Stored>(reply.Data.GetValueOrDefault().Span, _json);
-        return stored?.ClusterId == clusterId && reply.Stat.Value.Mzxid.Value > RestoredZxid ? stored.Progress : null;
+        return stored is null ? null
+            : stored.ClusterId == clusterId && reply.Stat.Value.Mzxid.Value > RestoredZxid ? stored.Progress
+            : Inherit(stored.Progress);
     }
 
     /// <summary>Replaces the progress. Durable on completion.</summary>

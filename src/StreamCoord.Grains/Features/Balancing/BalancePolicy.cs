@@ -52,7 +52,12 @@ internal sealed class BalancePolicyStore(ServiceTree tree, ClusterIdentity ident
 {
     private const int AttemptsMax = 5;
 
-    private ProgressNode<BalancePolicy> Open() => new(tree, "/streamcoord/balance-policy", identity.ClusterId);
+    // A restored cluster keeps its operator's settings. Pauses and marks were meant for the original's silos.
+    private ProgressNode<BalancePolicy> Open() =>
+        new(tree, "/streamcoord/balance-policy", identity.ClusterId)
+        {
+            Inherit = original => new() { Mode = original.Mode, BytesPerSecond = original.BytesPerSecond },
+        };
 
     /// <summary>Reads this silo's copy. The mode and the throttle are never null in it.</summary>
     public async Task<BalancePolicy> ReadAsync()
