@@ -162,6 +162,10 @@ internal static class ZNodeImportCommand
         call.Print(summary, () =>
         {
             call.Out.WriteLine($"{(isDry ? "Would import" : "Imported")} {Counted.Of(tree.ZNodes.Count, "znode")}.");
+            foreach (string owner in tree.ZNodes.SelectMany(znode => znode.Owners).Distinct())
+            {
+                call.Out.WriteLine($"Znodes that belong to the user {owner} keep that owner.");
+            }
             if (servers is not null)
             {
                 call.Out.WriteLine(

@@ -1,3 +1,5 @@
+using StreamCoord.Coordination.Acls;
+
 namespace StreamCoord.Cli.ZNodes;
 
 /// <summary>A znode to import. Immutable.</summary>
@@ -17,6 +19,13 @@ internal sealed record SourceZNode(
     /// <summary>The entry that grants all permissions to everyone.</summary>
     public const string OpenAcl = "world:anyone:cdrwa";
 
+    private const string OwnerPrefix = $"sasl:{SubtreeOwners.Prefix}";
+
     /// <summary>Whether the ACL grants all permissions to everyone.</summary>
     public bool IsOpen => Acl is [] or [OpenAcl];
+
+    /// <summary>The users that its ACL names as its owners.</summary>
+    public IEnumerable<string> Owners =>
+        Acl.Where(entry => entry.StartsWith(OwnerPrefix, StringComparison.Ordinal))
+            .Select(entry => entry[OwnerPrefix.Length..Math.Max(OwnerPrefix.Length, entry.LastIndexOf(':'))]);
 }

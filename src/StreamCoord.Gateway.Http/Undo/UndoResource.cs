@@ -22,7 +22,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         {
             try
             {
-                changes.AddRange((await ListAsync(context, undoer)).Select(mistake => Show(undoer, mistake)));
+                changes.AddRange((await ListAsync(context, undoer)).Select(mistake => Show(context, undoer, mistake)));
             }
             catch (RequestException failure) when (failure.Error.Status == StatusCodes.Status503ServiceUnavailable)
             {
@@ -50,14 +50,15 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private static UndoableChange Show(IUndoer undoer, Mistake mistake) =>
+    // The author and its address come from the audit log, so they need that log's right.
+    private static UndoableChange Show(HttpContext context, IUndoer undoer, Mistake mistake) =>
         new(
             mistake.Id,
             new(undoer.Kind, mistake.Name),
             mistake.Description,
             mistake.AtMs,
             mistake.UntilMs,
-            mistake.By is { } by ? HttpOrigins.ToActor(by) : null
+            mistake.By is { } by && context.AllowsCluster(AclOperation.Describe) ? HttpOrigins.ToActor(by) : null
         );
 
     private static void RequireTopics(HttpContext context, AclOperation operation, Mistake mistake)
@@ -118,7 +119,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
                 context.RequireCreation(undo.Name);
             }
             await then(undo);
-            return new(Show(undoer, mistake), undo.Name, undo.Effects, undo.Overwrites) { Since = mistake.SinceMs };
+            return new(Show(context, undoer, mistake), undo.Name, undo.Effects, undo.Overwrites) { Since = mistake.SinceMs };
         }
         catch (CopyRefusedException refusal)
         {

@@ -92,6 +92,8 @@ public sealed class SubtreeOwnerTests(SubtreeOwnerTests.Server server) : IClassF
 
         Assert.Contains("0x", await RunAsync("shop", $"znodes history {Top}/a"));
         Assert.DoesNotContain("0x", (await server.TryAsync("other", $"znodes history {Top}/a")).Out);
+        await Poll.ForAsync(() => RunAsync(null, "undo"), list => list.Contains("shop at"));
+        Assert.DoesNotContain("shop at", await RunAsync("other", "undo"));
         await RefuseAsync($"undo {change!["id"]} --as /mine{_name}");
         await RunAsync(null, $"undo {change["id"]}");
         Assert.Contains("secret", await RunAsync("shop", $"znodes get {Top}/a"));
@@ -104,10 +106,11 @@ public sealed class SubtreeOwnerTests(SubtreeOwnerTests.Server server) : IClassF
         const string Open = """{"children":[{"name":"a"}]}""";
         await RunAsync("shop", $"znodes create -p {Top}/a secret");
 
-        (await server.TryAsync(null, $"znodes import {Top}-owned", await RunAsync(null, $"znodes export {Top}"))).Done();
+        ToolResult owned = await server.TryAsync(null, $"znodes import {Top}-owned", await RunAsync(null, $"znodes export {Top}"));
         (await server.TryAsync(null, $"znodes import {Top}-open", Open)).Done();
         (await server.TryAsync(null, $"znodes import {Top}-deep/below", Open)).Done();
 
+        Assert.Contains("belong to the user shop", owned.Done().Out);
         await RunAsync("shop", $"znodes set {Top}-owned/a changed");
         await RefuseAsync($"znodes get {Top}-owned/a");
         await RunAsync("shop", $"znodes create {Top}-open/later");
