@@ -55,7 +55,7 @@ internal static class TableCommands
     {
         IReadOnlyList<TableSummary> all = (await call.SendAsync(TableApi.List())).Items;
         call.Print(all, () => Print(call, all));
-        return ExitCodes.Done;
+        return ExitCodeOf(all);
     }
 
     private static async Task<int> DescribeAsync(Invocation call)
@@ -76,8 +76,11 @@ internal static class TableCommands
             Print(call.Out, detail.Columns);
             PrintRest(call, detail.Rest ?? []);
         });
-        return ExitCodes.Done;
+        return ExitCodeOf([detail.Table]);
     }
+
+    private static int ExitCodeOf(IReadOnlyList<TableSummary> tables) =>
+        tables.Any(table => table.Lag is null) ? throw CliException.Partial("figures") : ExitCodes.Done;
 
     private static void PrintRest(Invocation call, IReadOnlyList<TableRestField> rest)
     {

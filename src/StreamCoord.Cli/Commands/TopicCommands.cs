@@ -273,16 +273,20 @@ internal static class TopicCommands
             }
         }
         call.Print(checks, () => checks.ForEach(check => PrintCheck(call.Out, check)));
+        bool isSound = checks.TrueForAll(check => check.Damage.Count == 0);
         foreach (string topic in checks.Select(check => check.Topic).Distinct())
         {
             if (await call.FindAsync(TierApi.Partitions(topic)) is { Items.Count: > 0 })
             {
-                await call.Terminal.Error.WriteLineAsync(
-                    $"Only the disk was checked. Check the records in the tier with 'streamcoord tier verify {topic}'."
-                );
+                TierVerification tier = await call.SendAsync(TierApi.Verify(topic));
+                isSound &= tier.Problems.Count == 0;
+                foreach (string finding in tier.Problems.DefaultIfEmpty($"{Counted.Of(tier.Objects, "object")}, sound"))
+                {
+                    await call.Terminal.Error.WriteLineAsync($"{topic} in the tier: {finding}");
+                }
             }
         }
-        return checks.All(check => check.Damage.Count == 0) ? ExitCodes.Done : ExitCodes.Damaged;
+        return isSound ? ExitCodes.Done : ExitCodes.Damaged;
     }
 
     private static void PrintCheck(TextWriter writer, Check check)

@@ -74,13 +74,14 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
 
         ToolResult verified = await Site.TryAsync("tier verify mended");
         Assert.Equal((ExitCodes.Damaged, true), (verified.Code, verified.Out.Contains("uploaded again from a disk")));
-        Assert.Contains("tier verify mended", (await Site.TryAsync("topics verify mended")).Done().Error);
+        Assert.Contains("mended in the tier: 1 object, sound", (await Site.TryAsync("topics verify mended")).Done().Error);
         await Site.RunAsync("topics alter mended -c local.retention.bytes=0");
         await TieredSite.AwaitLocalStartAsync(Site, "mended", 2);
         Assert.Equal("0:a 1:b", await Site.ReadAsync("mended"));
 
         await File.WriteAllBytesAsync(Directory.GetFiles(folder).Single(), [1], Stop);
         Assert.Contains("discard-damaged", (await Site.TryAsync("tier verify mended")).Out);
+        Assert.Equal(ExitCodes.Damaged, (await Site.TryAsync("topics verify mended")).Code);
         Assert.Contains("no disk has its records", await Site.RunAsync("tier status mended"));
         Assert.Contains("or add --yes.", await Site.RefusalOfAsync("tier discard-damaged mended"));
         Assert.Contains("given up", await Site.RunAsync("tier discard-damaged mended --yes"));
