@@ -306,7 +306,7 @@ class Writer:
 
         if "tables" in self.features:
             # These rows are then only in the table's files.
-            self.tool("topics delete-records clicks --partition 0 --before 2")
+            self.tool("topics delete-records clicks --partition 0 --before 2 --yes")
             del self.state["topics"]["clicks"]["partitions"][0][:2]
         if "kept" in self.features:
             self.kept()
