@@ -39,7 +39,8 @@ internal sealed class CopyWriter(PendingTree pending, TransactionEmitter emit, A
     public void CountChildren(string path, int created, int sequenceMin = int.MinValue)
     {
         PendingNode node = pending.Find(path)!;
-        SetCounters(path, node, new ChildCounters(Math.Max(unchecked(node.Counters.Cversion + created), sequenceMin), zxid));
+        int counter = Wrapping.CountChildren(node.Counters.Cversion, created);
+        SetCounters(path, node, new ChildCounters(Wrapping.IsSequenceUsedUp(counter) ? counter : Math.Max(counter, sequenceMin), zxid));
     }
 
     /// <summary>Creates one of the znodes that record a copy.</summary>
@@ -68,7 +69,7 @@ internal sealed class CopyWriter(PendingTree pending, TransactionEmitter emit, A
         {
             Mzxid = zxid,
             MtimeMs = emit.NowMs,
-            Version = unchecked(node.Image.Version + 1),
+            Version = Wrapping.NextVersion(node.Image.Version),
             DataLength = data.Length,
         };
         emit.Node(path, zxid, node.Image, data);

@@ -10,5 +10,5 @@ internal static class ReapRules
     /// its data was not set within its TTL.
     /// </summary>
     public static bool IsDue(NodeOwner owner, int childCount, int cversion, long mtimeMs, ClockReading now) =>
-        childCount == 0 && ((owner.IsContainer && cversion > 0) || (owner.HasTtl && now.AgeMs(mtimeMs) > owner.TtlMs));
+        childCount == 0 && ((owner.IsContainer && cversion != 0) || (owner.HasTtl && now.AgeMs(mtimeMs) > owner.TtlMs));
 }

@@ -28,5 +28,5 @@ public static class SequenceSkips
         where tree.Holds.HolderOf(path) is null
         select (path, counter.Value);
 
-    private static bool IsNumbered(string name) => name.Length >= Digits && !name.AsSpan()[^Digits..].ContainsAnyExceptInRange('0', '9');
+    internal static bool IsNumbered(string name) => name.Length >= Digits && !name.AsSpan()[^Digits..].ContainsAnyExceptInRange('0', '9');
 }

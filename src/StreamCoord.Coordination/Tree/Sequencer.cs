@@ -307,6 +307,13 @@ public sealed class Sequencer
         {
             return denied;
         }
+        if (IsSequential(create.Mode) && Wrapping.IsSequenceUsedUp(parent.Counters.Cversion))
+        {
+            return Refuse(
+                ZNodeError.BadArguments,
+                $"{parentPath} has used up its sequence numbers. Stop its clients, delete it and create it again."
+            );
+        }
         if (ZNodePath.Check(path) is { } problem)
         {
             return Refuse(ZNodeError.BadArguments, problem);
@@ -332,7 +339,7 @@ public sealed class Sequencer
         node.Counters = new ChildCounters(0, zxid);
         parent = _pending.Touch(parentPath, parent, zxid);
         parent.ChildCount++;
-        parent.Counters = new ChildCounters(unchecked(parent.Counters.Cversion + 1), zxid);
+        parent.Counters = new ChildCounters(Wrapping.CountChildren(parent.Counters.Cversion, 1), zxid);
         Own(owner, path);
         _usage.Add(zxid, path, 1, Math.Max(dataLength, 0));
         _emit.Node(path, zxid, node.Image, create.Data);
@@ -543,7 +550,7 @@ public sealed class Sequencer
         }
         acl = AssignOwner(acl, set.Path, node, creator: null);
         node = _pending.Touch(set.Path, node, zxid);
-        node.Image = node.Image with { Acl = acl, Aversion = unchecked(node.Image.Aversion + 1) };
+        node.Image = node.Image with { Acl = acl, Aversion = Wrapping.NextVersion(node.Image.Aversion) };
         _emit.Acl(set.Path, zxid, acl, node.Image.Aversion);
         return new ZNodeReply { Zxid = zxid, Stat = node.Stat };
     }
@@ -736,7 +743,9 @@ public sealed class Sequencer
 
     // When the service writes the server configuration znode, its version is -1, as in ZooKeeper after a reconfiguration.
     private static int VersionAfter(ZNodeCaller caller, string path, int version) =>
-        path == ServerConfiguration.Path && caller.Identities.Contains(ZNodeCaller.Service.Identities[0]) ? -1 : unchecked(version + 1);
+        path == ServerConfiguration.Path && caller.Identities.Contains(ZNodeCaller.Service.Identities[0])
+            ? -1
+            : Wrapping.NextVersion(version);
 
     private static bool Fits(int expected, int version) => expected == WriteOperation.AnyVersion || expected == version;
 

@@ -31,6 +31,9 @@ public sealed class ZNodeTree : IWatcherSets
     // All container and TTL znodes.
     private readonly HashSet<ZNode> _reapable = [];
 
+    // The znodes whose sequence numbers have come near their end. Some may be deleted by now.
+    private readonly HashSet<ZNode> _ending = [];
+
     // The topmost znodes of the imports in the log that this process has read, and when they became visible.
     private readonly Dictionary<ZNode, Zxid> _published = [];
 
@@ -219,6 +222,19 @@ public sealed class ZNodeTree : IWatcherSets
         ];
     }
 
+    /// <summary>Finds the znodes that may get sequential children and will soon have no number for them, with the numbers left.</summary>
+    public IReadOnlyList<(string Path, long Left)> FindEndingSequences()
+    {
+        _ending.RemoveWhere(node => Find(node.Path) != node || !Wrapping.IsSequenceEnding(node.Counters.Cversion));
+        return
+        [
+            .. from node in _ending
+            where node.ChildCount == 0 || node.Children!.Take(100).Any(child => SequenceSkips.IsNumbered(child.Name))
+            let counter = node.Counters.Cversion
+            select (node.Path, Wrapping.IsSequenceUsedUp(counter) ? 0 : int.MaxValue + 1L - counter),
+        ];
+    }
+
     /// <summary>Adds watches to a projection.</summary>
     public void Arm(ZNodeProjection projection, IWatcher watcher, WatchKinds kinds) => _projections.Arm(projection, watcher, kinds);
 
@@ -330,7 +346,7 @@ public sealed class ZNodeTree : IWatcherSets
     {
         ZNode node = FindOrAdd(path);
         SetImage(node, image);
-        node.Counters = counters;
+        SetCounters(node, counters);
         node.DataOffset = dataOffset;
         return node;
     }
@@ -435,8 +451,16 @@ public sealed class ZNodeTree : IWatcherSets
         {
             return;
         }
-        ZNode node = FindOrAdd(path, isKnown: false);
-        node.Counters = TreeRecordCodec.ReadCounters(value);
+        SetCounters(FindOrAdd(path, isKnown: false), TreeRecordCodec.ReadCounters(value));
+    }
+
+    private void SetCounters(ZNode node, in ChildCounters counters)
+    {
+        node.Counters = counters;
+        if (Wrapping.IsSequenceEnding(counters.Cversion))
+        {
+            _ending.Add(node);
+        }
     }
 
     private void ApplySession(SessionId session, ReadOnlySpan<byte> value, bool isTombstone)

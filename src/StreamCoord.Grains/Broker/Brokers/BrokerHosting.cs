@@ -26,6 +26,7 @@ public static class BrokerHosting
         silo.Services.AddParticipant<ScrubRounds>();
         silo.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ScrubRounds>());
         silo.Services.AddSingleton<IProblemSource, Partitions.KeyIndexProblems>().AddSingleton<IProblemSource, ZNodes.HistoryProblems>();
+        silo.Services.AddSingleton<IProblemSource, ZNodes.SequenceProblems>();
         silo.Services.AddSingleton<IProblemSource, SiloProblems>().AddSingleton<IProblemSource, PartitionProblems>();
         silo.Services.AddParticipant<ReplicaConfigs>();
         silo.Services.AddParticipant<UnnamedTopics>();
