@@ -12,6 +12,8 @@ public sealed class AvroCompatibilityTests
     private const string OneField = Open + "{'name':'a','type':'int'}]}";
     private const string Symbols = "{'type':'enum','name':'E','symbols':";
     private const string NoDefault = "READER_FIELD_MISSING_DEFAULT_VALUE at /fields/0";
+    private const string Decimal = "{'type':'bytes','logicalType':'decimal','precision':";
+    private const string Time = "{'type':'long','logicalType':";
     private const string Mismatch = "TYPE_MISMATCH at /";
 
     // Each type has a value for every branch and symbol.
@@ -50,6 +52,13 @@ public sealed class AvroCompatibilityTests
         "FIXED_SIZE_MISMATCH at /size"
     )]
     [InlineData("'int'", "{'type':'int','logicalType':'date'}", "", "")]
+    [InlineData(Decimal + "10,'scale':2}", Decimal + "10,'scale':4}", Mismatch, Mismatch)]
+    [InlineData(Decimal + "10}", Decimal + "10,'scale':0}", "", "")]
+    [InlineData(Decimal + "10,'scale':2}", Decimal + "12,'scale':2}", "", Mismatch)]
+    [InlineData(Time + "'timestamp-millis'}", Time + "'timestamp-micros'}", Mismatch, Mismatch)]
+    [InlineData(Time + "'timestamp-micros'}", Time + "'time-micros'}", Mismatch, Mismatch)]
+    [InlineData(Time + "'timestamp-millis'}", Time + "'local-timestamp-millis'}", "", "")]
+    [InlineData("{'type':'int','logicalType':'date'}", Time + "'timestamp-millis'}", Mismatch, Mismatch)]
     [InlineData("{'type':'array','items':'int'}", "{'type':'map','values':'int'}", Mismatch, Mismatch)]
     public void Changes_get_the_registry_verdict(string before, string after, string backward, string forward)
     {
@@ -58,6 +67,20 @@ public sealed class AvroCompatibilityTests
 
         static string Problems(string reader, string writer) =>
             string.Concat(Parse(reader).FindProblemsReading(Parse(writer)).Select(problem => problem.Split(':')[0]));
+    }
+
+    [Fact]
+    public void Another_scale_is_found_in_an_optional_fixed_field()
+    {
+        static ParsedSchema WithScale(int scale) =>
+            Parse(
+                Open
+                    + "{'name':'price','type':['null',{'type':'fixed','name':'F','size':8,'logicalType':'decimal','precision':10,'scale':"
+                    + scale
+                    + "}]}]}"
+            );
+
+        Assert.Contains("decimal(10, 4) is not the writer's decimal(10, 2)", WithScale(4).FindProblemsReading(WithScale(2))[0]);
     }
 
     [Fact]

@@ -41,6 +41,10 @@ internal sealed class AvroCompatibility(int depthMax)
             {
                 Report("TYPE_MISMATCH", $"the reader's {reader.Name} cannot read the writer's {written.Name}. Keep the type.");
             }
+            else if (FindChangedUnit(reader.Scalar, written.Scalar) is { } change)
+            {
+                Report("TYPE_MISMATCH", $"{change}, so values would change. Keep the logical type, or add a field for the new one.");
+            }
             else if (reader.Children is [var element])
             {
                 Compare(element, written.Children[0], reader.Kind == AvroKind.Array ? "items" : "values");
@@ -169,6 +173,18 @@ internal sealed class AvroCompatibility(int depthMax)
             _limits.SpendOnText(_problems[^1].Length);
         }
     }
+
+    // Resolution converts no logical type. The reader takes the writer's integer for one in its own unit.
+    private static string? FindChangedUnit(AvroScalar reader, AvroScalar writer) =>
+        (reader, writer) switch
+        {
+            (AvroDecimal read, AvroDecimal written) when read.Scale != written.Scale || read.Precision < written.Precision =>
+                $"the reader's decimal({read.Precision}, {read.Scale}) is not the writer's decimal({written.Precision}, {written.Scale})",
+            (AvroTime read, AvroTime written)
+                when read.Digits != written.Digits || (read.Shape is TimeShape.OfDay) != (written.Shape is TimeShape.OfDay) =>
+                "the reader's time has another unit than the writer's",
+            _ => null,
+        };
 
     private static bool CanRead(AvroKind reader, AvroKind writer) =>
         reader == writer
