@@ -33,7 +33,7 @@ public sealed class StressTests(SampleCluster sample)
 
         await Expect(tab.Rows("Records")).ToContainTextAsync(["after the restart", "before the kill"]);
         Assert.Equal(0, await second.StopAsync());
-        Assert.DoesNotMatch("fail:|warn: Microsoft|without waiting", second.Output);
+        Assert.All(second.Output.Split('\n'), line => Assert.DoesNotMatch("fail:|warn: Microsoft|without waiting", line));
     }
 
     // Each key causes a render that replaces the field's handler, so events and acknowledgements of renders race all the time.

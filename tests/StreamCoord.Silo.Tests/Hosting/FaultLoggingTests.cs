@@ -1,3 +1,4 @@
+using System.Net.Sockets;
 using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Silo.Hosting;
@@ -27,6 +28,14 @@ public sealed class FaultLoggingTests : ILoggerFactory, ILogger
     public void AStreamsProducer_ThatEndedWithItsSilo_IsNoWarning()
     {
         Warn("Orleans.Streams.PubSubRendezvousGrain", 103406, null);
+
+        Assert.Equal(LogLevel.Debug, Assert.Single(_entries).Level);
+    }
+
+    [Fact]
+    public void AStartThatIsRepeatedWithAnotherPort_IsNoWarning()
+    {
+        Warn("Microsoft.Extensions.Hosting.Internal.Host", 11, new SocketException((int)SocketError.AddressAlreadyInUse));
 
         Assert.Equal(LogLevel.Debug, Assert.Single(_entries).Level);
     }

@@ -95,7 +95,9 @@ internal sealed class FaultLogging(ILoggerFactory loggers, LevelOverrides levels
         )
         {
             bool isFault = exception is not null && IsFault(exception);
-            if (logLevel is LogLevel.Warning or LogLevel.Error && IsNoise(eventId, isFault))
+            // If another process takes a port during the start, the silo starts again, or ends with a message of its own.
+            bool isPortTaken = exception is not null && Ports.IsTaken(exception);
+            if (logLevel is LogLevel.Warning or LogLevel.Error && (isPortTaken || IsNoise(eventId, isFault)))
             {
                 inner.Log(LogLevel.Debug, eventId, state, exception, formatter);
             }
