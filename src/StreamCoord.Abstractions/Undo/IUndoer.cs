@@ -12,7 +12,13 @@ internal interface IUndoer
     /// <summary>One of <see cref="SubjectKinds"/>. The ids of its changes begin with the same letter.</summary>
     string Kind { get; }
 
+    /// <summary>Says what the last list has left out because it was too long, or null.</summary>
+    string? Omission => null;
+
     Task<IReadOnlyList<Mistake>> ListAsync(ZNodeCaller caller, CancellationToken stop);
+
+    /// <summary>Returns a list that has the change with an id, or those that have removed a znode's path. It may have others too.</summary>
+    Task<IReadOnlyList<Mistake>> SearchAsync(string sought, ZNodeCaller caller, CancellationToken stop) => ListAsync(caller, stop);
 
     /// <summary>Works out an undo without changing anything. A topic or a subtree can get a new name.</summary>
     Task<PreparedUndo> PrepareAsync(Mistake mistake, string? newName, ZNodeCaller caller, CancellationToken stop);

@@ -6,7 +6,7 @@ namespace StreamCoord.Api;
 /// <summary>Changes that can be undone.</summary>
 internal static class UndoApi
 {
-    public static ApiRoute<UndoList> List(string? kind = null) => new(Get, "/v1/undo", ("kind", kind));
+    public static ApiRoute<UndoList> List(string? kind = null, string? path = null) => new(Get, "/v1/undo", ("kind", kind), ("path", path));
 
     public static ApiRoute<UndoPlan> Plan(string id, string? name = null, string? since = null) =>
         new(Get, $"/v1/undo/{id}", ("as", name), ("since", since));

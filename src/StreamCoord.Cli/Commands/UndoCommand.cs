@@ -12,7 +12,7 @@ internal static class UndoCommand
 {
     private static readonly Argument<string?> Id = new("id")
     {
-        Description = "The change to undo. Without it, the changes are listed.",
+        Description = "The change to undo. Without it, the changes are listed. A znode's path lists those that removed it.",
         Arity = ArgumentArity.ZeroOrOne,
     };
 
@@ -41,8 +41,8 @@ internal static class UndoCommand
             ShapesUndo: (call.Value(As) ?? call.Value(Since)) is not null || call.Value(Overwrite) || call.Value(DryRun)
         ) switch
         {
-            (null, false, false) => ListAsync(call),
-            (null, _, _) => throw CliException.Usage("Give the id of a change. 'streamcoord undo' lists them."),
+            (null or ['/', ..], false, false) => ListAsync(call),
+            (null or ['/', ..], _, _) => throw CliException.Usage("Give the id of a change. 'streamcoord undo' lists them."),
             (_, true, true) => throw CliException.Usage("--purge cannot be combined with --as, --since, --overwrite or --dry-run."),
             ({ } id, true, _) => PurgeAsync(call, id),
             ({ } id, false, _) => UndoAsync(call, id),
@@ -50,7 +50,7 @@ internal static class UndoCommand
 
     private static async Task<int> ListAsync(Invocation call)
     {
-        UndoList list = await call.SendAsync(UndoApi.List());
+        UndoList list = await call.SendAsync(UndoApi.List(path: call.Value(Id)));
         call.Print(list.Items, () =>
         {
             if (list is ([], []))

@@ -22,8 +22,8 @@ public sealed record DeletionRun(string Root, Offset First, Offset Last, long Fi
 /// ZooKeeper's protocol has no recursive deletion: clients delete one znode after the other. So the deletion of a znode takes in those of
 /// its children that came just before. A queue also loses children all the time, but it gains as many, which ends the streak.
 /// </remarks>
-/// <param name="isListed">Whether a deletion with this root is of interest.</param>
-public sealed class DeletionRuns(Func<string, bool> isListed)
+/// <param name="isListed">Whether a deletion is of interest.</param>
+public sealed class DeletionRuns(Func<DeletionRun, bool> isListed)
 {
     /// <summary>The longest pause within one deletion.</summary>
     public const int PauseMsMax = 30_000;
@@ -48,6 +48,9 @@ public sealed class DeletionRuns(Func<string, bool> isListed)
 
     /// <summary>The deletions so far, newest first.</summary>
     public IEnumerable<DeletionRun> Found => _runs.Values.Reverse();
+
+    /// <summary>Deletions that began until this time may be missing in <see cref="Found"/>, because it is bounded.</summary>
+    public long ForgottenMs { get; private set; } = long.MinValue;
 
     /// <summary>Takes the next record.</summary>
     public void Apply(LoggedRecord record)
@@ -111,9 +114,10 @@ public sealed class DeletionRuns(Func<string, bool> isListed)
 
     private void List(DeletionRun run)
     {
-        if (isListed(run.Root) && _runs.TryAdd(run.Number, run) && _runs.Count > RunsMax)
+        if (isListed(run) && _runs.TryAdd(run.Number, run) && _runs.Count > RunsMax)
         {
-            _runs.Remove(_runs.Keys.First());
+            _runs.Remove(_runs.Keys.First(), out DeletionRun? oldest);
+            ForgottenMs = Math.Max(ForgottenMs, oldest!.FirstMs);
         }
     }
 

@@ -16,13 +16,22 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
     public async Task<UndoList> ListAsync(HttpContext context)
     {
         string kind = RequestParameters.Choice(context, "kind", "all", SubjectKinds.Topic, SubjectKinds.Group, SubjectKinds.ZNode);
+        string? path = RequestParameters.Query(context, "path");
+        if (path is not null)
+        {
+            kind =
+                path is ['/', ..] && kind is "all" or SubjectKinds.ZNode
+                    ? SubjectKinds.ZNode
+                    : throw new RequestException(GatewayErrors.InvalidRequest("'path' must begin with '/', and finds only znodes."));
+        }
         List<UndoableChange> changes = [];
         List<string> gaps = [];
         foreach (IUndoer undoer in undoers.Where(each => kind == "all" || each.Kind == kind))
         {
             try
             {
-                changes.AddRange((await ListAsync(context, undoer)).Select(mistake => Show(context, undoer, mistake)));
+                changes.AddRange((await ListAsync(context, undoer, path)).Select(mistake => Show(context, undoer, mistake)));
+                gaps.AddRange(path is null && undoer.Omission is { } omission ? [omission] : []);
             }
             catch (RequestException failure) when (failure.Error.Status == StatusCodes.Status503ServiceUnavailable)
             {
@@ -90,7 +99,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
     {
         (IUndoer undoer, Mistake mistake) = await FindAsync(context);
         string? name = RequestParameters.Query(context, "as");
-        mistake = mistake with { SinceMs = RequestParameters.OptionalNumber(context, "since") };
+        mistake = mistake with { SinceMs = RequestParameters.OptionalTime(context, "since") };
         if (mistake.SinceMs is not null && undoer.Kind != SubjectKinds.ZNode)
         {
             throw new RequestException(GatewayErrors.InvalidRequest($"The change of a {undoer.Kind} is undone whole. Leave out 'since'."));
@@ -136,7 +145,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         string id = RequestParameters.Route(context, "id");
         return
             undoers.FirstOrDefault(each => id.StartsWith(each.Kind[0])) is { } undoer
-            && (await ListAsync(context, undoer)).FirstOrDefault(each => each.Id == id) is { } mistake
+            && (await ListAsync(context, undoer, id)).FirstOrDefault(each => each.Id == id) is { } mistake
             ? (undoer, mistake)
             : throw new RequestException(
                 GatewayErrors.NotFound(
@@ -145,13 +154,16 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
             );
     }
 
-    private async Task<IEnumerable<Mistake>> ListAsync(HttpContext context, IUndoer undoer)
+    private async Task<IEnumerable<Mistake>> ListAsync(HttpContext context, IUndoer undoer, string? sought)
     {
         ZNodeCaller caller = await znodes.CallerAsync(context);
         using var limit = new CancellationTokenSource(Patience, time);
         try
         {
-            return (await undoer.ListAsync(caller, limit.Token)).Where(mistake =>
+            IReadOnlyList<Mistake> all = await (
+                sought is null ? undoer.ListAsync(caller, limit.Token) : undoer.SearchAsync(sought, caller, limit.Token)
+            );
+            return all.Where(mistake =>
                 mistake.Topics.All(topic => context.AllowsTopic(AclOperation.Describe, topic))
                 && (undoer.Kind != SubjectKinds.Group || context.AllowsGroup(AclOperation.Describe, mistake.Name))
             );

@@ -25,7 +25,8 @@ internal static class UndoRoutes
             context => context.WithEvents<UndoResource>().ListAsync(context),
             Tag,
             "List what can be undone, newest first",
-            new ApiParameter("kind", "query", "Only topic, group or znode.")
+            new ApiParameter("kind", "query", "Only topic, group or znode."),
+            new ApiParameter("path", "query", "Only the deletions of this znode or its ancestors, however many others have followed.")
         );
         routes.MapQuery(One, context => context.WithEvents<UndoResource>().PlanAsync(context), Tag, "Preview an undo", NewName, Since);
         routes.MapModel(

@@ -1,4 +1,6 @@
 using System.Globalization;
+using StreamCoord.Clocks;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Http;
 
@@ -70,7 +72,8 @@ internal static class RequestParameters
         {
             return @default;
         }
-        if (!int.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out int number) || number < min || number > max)
+        NumberStyles style = min < 0 ? NumberStyles.AllowLeadingSign : NumberStyles.None;
+        if (!int.TryParse(text, style, CultureInfo.InvariantCulture, out int number) || number < min || number > max)
         {
             RequestException.Throw(
                 GatewayErrors.InvalidRequest($"The parameter {name} is '{text}': expected a number from {min} to {max}.")
@@ -79,11 +82,28 @@ internal static class RequestParameters
         return number;
     }
 
-    /// <summary>An offset or timestamp in the query, or null.</summary>
+    /// <summary>An offset in the query, or null.</summary>
     public static long? OptionalNumber(HttpContext context, string name) =>
         Query(context, name) is not { } text ? null
         : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) ? number
         : throw new RequestException(GatewayErrors.InvalidRequest($"The parameter {name} is '{text}': expected a non-negative number."));
+
+    /// <summary>Milliseconds since 1970 in the query, or null.</summary>
+    public static long? OptionalTime(HttpContext context, string name) =>
+        Query(context, name) is not { } text ? null
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long timeMs) && !GivenTimes.IsInSeconds(timeMs) ? timeMs
+        : throw new RequestException(
+            GatewayErrors.InvalidRequest($"The parameter {name} is '{text}': expected milliseconds since 1970, not seconds or a date.")
+        );
+
+    /// <summary>A time in the query, or one of <see cref="OffsetTimestamps"/> for earliest and latest, or null.</summary>
+    public static long? OptionalPosition(HttpContext context, string name) =>
+        Query(context, name) switch
+        {
+            "earliest" => OffsetTimestamps.Earliest,
+            "latest" => OffsetTimestamps.Latest,
+            _ => OptionalTime(context, name),
+        };
 
     public static int? OptionalPartition(HttpContext context) =>
         Query(context, "partition") is null ? null : Number(context, "partition", 0, 0, int.MaxValue);

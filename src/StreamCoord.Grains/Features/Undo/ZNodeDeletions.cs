@@ -17,12 +17,13 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
     private const int ReadBytesMax = 256 * 1024;
     private const int ListedMax = 1_000;
 
-    // Scans take turns, so that together they use one core. Also guards the three fields below.
+    // Scans take turns, so that together they use one core. Also guards the fields below.
     private readonly SemaphoreSlim _turn = new(1, 1);
 
-    // Each import leaves a deleted child of /zookeeper behind.
-    private readonly DeletionRuns _runs = new(path => path != ZNodePath.ZooKeeper && !IsReserved(path, options.ServiceRoot));
-    private Offset _next;
+    private readonly Scan _all = new(new DeletionQuery(), options.ServiceRoot);
+
+    // The last search. It may take longer than a request waits, so the next request continues it.
+    private Scan? _search;
 
     // The time of the last compacted batch that a listing has met. A deletion that seems to begin soon after may have begun before it.
     private long? _cutMs;
@@ -31,23 +32,35 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
 
     public void Dispose() => _turn.Dispose();
 
+    /// <summary>True if the last listing has left out deletions. <see cref="SearchAsync"/> finds them.</summary>
+    public bool IsListCut { get; private set; }
+
     /// <summary>Lists those that the history still has, newest first.</summary>
     public Task<DeletionRun[]> ListAsync(CancellationToken stop) =>
-        InTurnAsync(
+        InTurnAsync<DeletionRun[]>(
             async () =>
             {
-                (Offset end, long sinceMs) = (feed.Tree.NextOffset, time.Read().NowMs - options.HistoryMs);
-                // Starts earlier, so that the rest of an expired deletion is not taken for a whole one.
-                for (_next = await FindAsync(sinceMs - DeletionRuns.PauseMsMax, Offset.Max(_next, log.StartOffset), end); _next < end; )
-                {
-                    _next = await VisitAsync(_next, _runs.Apply, cutMs => _cutMs = cutMs, stop);
-                }
+                (IEnumerable<DeletionRun> found, bool isWhole) = await ContinueAsync(_all, stop);
                 // A queue that is drained again and again must not fill the list.
-                return _runs
-                    .Found.Where(run => run.FirstMs > sinceMs)
-                    .DistinctBy(run => (run.Root, run.IsPartial ? 0 : run.Number))
-                    .Take(ListedMax)
-                    .ToArray();
+                DeletionRun[] distinct = [.. found.DistinctBy(run => (run.Root, run.IsPartial ? 0 : run.Number))];
+                IsListCut = !isWhole || distinct.Length > ListedMax;
+                return Shorten(distinct);
+            },
+            stop
+        );
+
+    /// <summary>Finds deletions in the whole history, however many others have followed them. Newest first.</summary>
+    public Task<DeletionRun[]> SearchAsync(DeletionQuery query, CancellationToken stop) =>
+        InTurnAsync<DeletionRun[]>(
+            async () =>
+            {
+                (IEnumerable<DeletionRun> found, bool isWhole) = await ContinueAsync(_all, stop);
+                if (!isWhole && (query.Number is null || !found.Any(query.Matches)))
+                {
+                    _search = _search?.Query == query ? _search : new Scan(query, options.ServiceRoot);
+                    (found, _) = await ContinueAsync(_search, stop);
+                }
+                return Shorten(found.Where(query.Matches));
             },
             stop
         );
@@ -72,6 +85,30 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
             },
             stop
         );
+
+    // An app that deletes subtrees all day does so below one parent. Each parent gets its turn, so that those do not hide a mistake.
+    private static DeletionRun[] Shorten(IEnumerable<DeletionRun> newestFirst) =>
+        [
+            .. newestFirst
+                .GroupBy(run => ZNodePath.ParentOf(run.Root).ToString())
+                .SelectMany(siblings => siblings.Index())
+                .OrderBy(each => each.Index)
+                .Take(ListedMax)
+                .Select(each => each.Item)
+                .OrderByDescending(run => run.Number),
+        ];
+
+    private async Task<(IEnumerable<DeletionRun> Found, bool IsWhole)> ContinueAsync(Scan scan, CancellationToken stop)
+    {
+        (Offset end, long sinceMs) = (feed.Tree.NextOffset, time.Read().NowMs - options.HistoryMs);
+        // Starts earlier, so that the rest of an expired deletion is not taken for a whole one.
+        scan.Next = await FindAsync(sinceMs - DeletionRuns.PauseMsMax, Offset.Max(scan.Next, log.StartOffset), end);
+        while (scan.Next < end)
+        {
+            scan.Next = await VisitAsync(scan.Next, scan.Runs.Apply, cutMs => _cutMs = Math.Max(_cutMs ?? cutMs, cutMs), stop);
+        }
+        return (scan.Runs.Found.Where(run => run.FirstMs > sinceMs), scan.Runs.ForgottenMs <= sinceMs);
+    }
 
     private static bool IsReserved(string path, ServiceRoot root)
     {
@@ -160,4 +197,22 @@ internal sealed class ZNodeDeletions(TreeFeed feed, TreeLog log, ZNodeOptions op
         }
         return next ?? throw new IOException($"The history of znodes cannot be read at offset {from}.");
     }
+
+    private sealed class Scan(DeletionQuery query, ServiceRoot root)
+    {
+        public DeletionQuery Query { get; } = query;
+
+        // Each import leaves a deleted child of /zookeeper behind.
+        public DeletionRuns Runs { get; } =
+            new(run => query.Matches(run) && run.Root != ZNodePath.ZooKeeper && !IsReserved(run.Root, root));
+
+        public Offset Next { get; set; }
+    }
+}
+
+/// <summary>Selects deletions by a znode that they may have removed, or by their <see cref="DeletionRun.Number"/>. Immutable.</summary>
+internal sealed record DeletionQuery(string? Path = null, long? Number = null)
+{
+    public bool Matches(DeletionRun run) =>
+        (Number is null || Number == run.Number) && (Path is null || Path == run.Root || ZNodePath.IsBelow(Path, run.Root));
 }

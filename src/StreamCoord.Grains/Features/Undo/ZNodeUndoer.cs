@@ -26,14 +26,33 @@ internal sealed class ZNodeUndoer(
 
     public string Kind => SubjectKinds.ZNode;
 
-    public async Task<IReadOnlyList<Mistake>> ListAsync(ZNodeCaller caller, CancellationToken stop)
+    public string? Omission =>
+        deletions.IsListCut ? "Not all deleted subtrees are listed. To find one, give a path that it had: 'streamcoord undo /PATH'." : null;
+
+    public Task<IReadOnlyList<Mistake>> ListAsync(ZNodeCaller caller, CancellationToken stop) =>
+        ListAsync(deletions.ListAsync, caller, stop);
+
+    public Task<IReadOnlyList<Mistake>> SearchAsync(string sought, ZNodeCaller caller, CancellationToken stop) =>
+        ListAsync(token => deletions.SearchAsync(QueryOf(sought), token), caller, stop);
+
+    private static DeletionQuery QueryOf(string sought) =>
+        sought is ['/', ..]
+            ? new(Path: sought)
+            : new(
+                Number: long.TryParse(sought.AsSpan(1), NumberStyles.AllowHexSpecifier, CultureInfo.InvariantCulture, out long number)
+                    ? number
+                    : -1
+            );
+
+    private async Task<IReadOnlyList<Mistake>> ListAsync(
+        Func<CancellationToken, Task<DeletionRun[]>> list,
+        ZNodeCaller caller,
+        CancellationToken stop
+    )
     {
         await tree.SyncAsync().WaitAsync(stop);
         HashSet<string?> undone = await ListUndoneAsync();
-        DeletionRun[] runs =
-        [
-            .. (await deletions.ListAsync(stop)).Where(run => !undone.Contains(IdOf(run)) && inspector.MaySee(caller, run.Root)),
-        ];
+        DeletionRun[] runs = [.. (await list(stop)).Where(run => !undone.Contains(IdOf(run)) && inspector.MaySee(caller, run.Root))];
         IReadOnlyDictionary<Zxid, Origin>? authors =
             runs.Length == 0 ? null : await events.FindAuthorsAsync([.. runs.Select(run => run.Zxid)], runs.Min(run => run.FirstMs));
         return
@@ -51,7 +70,7 @@ internal sealed class ZNodeUndoer(
 
     public async Task<PreparedUndo> PrepareAsync(Mistake mistake, string? newName, ZNodeCaller caller, CancellationToken stop)
     {
-        DeletionRun run = Array.Find(await deletions.ListAsync(stop), each => IdOf(each) == mistake.Id)
+        DeletionRun run = (await deletions.SearchAsync(QueryOf(mistake.Id), stop)).FirstOrDefault()
             ?? throw new OperationRefusedException(ErrorCode.InvalidRequest, $"The deletion {mistake.Id} has just expired.");
         SubtreeReplay replay = await deletions.ReplayAsync(run, mistake.SinceMs, stop);
         string root = newName ?? run.Root;

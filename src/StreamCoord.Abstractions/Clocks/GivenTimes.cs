@@ -1,0 +1,26 @@
+using System.Globalization;
+using System.Text.RegularExpressions;
+
+namespace StreamCoord.Clocks;
+
+/// <summary>Reads the times that people give, and tells those that could mean another time. Pure.</summary>
+internal static partial class GivenTimes
+{
+    // 04.02.2025 is in February or in April, depending on the country. A year in front, or a month's name, leaves no doubt.
+    [GeneratedRegex(
+        @"^\s*[0-9]{4}[-/.]|(jan|feb|mar|apr|may|jun|jul|aug|sep|oct|nov|dec).{0,40}[ -][0-9]{4}\b",
+        RegexOptions.IgnoreCase | RegexOptions.CultureInvariant
+    )]
+    private static partial Regex Unambiguous { get; }
+
+    /// <summary>Returns a date or time that has one meaning, or null. Without a zone, it is UTC.</summary>
+    public static DateTimeOffset? Parse(string? text) =>
+        text is not null
+        && Unambiguous.IsMatch(text)
+        && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+            ? time
+            : null;
+
+    /// <summary>True for the seconds from 1970 to the years 2001 to 2100. As milliseconds, they would be in the first weeks of 1970.</summary>
+    public static bool IsInSeconds(long timestamp) => timestamp is >= 1_000_000_000 and <= 4_102_444_800;
+}
