@@ -135,7 +135,8 @@ internal static class CommandLine
         {
             return await StartCommand.RunAsync([.. arguments.Skip(1)], terminal);
         }
-        ParseResult parsed = Root.Value.Parse(Habits.Translate([.. arguments]));
+        // By default, the parser replaces an argument such as @alice or @1769860800 with the contents of a file of that name.
+        ParseResult parsed = Root.Value.Parse(Habits.Translate([.. arguments]), new() { ResponseFileTokenReplacer = null });
         if (UsageErrors.Find(parsed) is { } problem)
         {
             await terminal.Error.WriteLineAsync(problem);

@@ -5,6 +5,14 @@ namespace StreamCoord.Cli.Tests;
 public sealed class ZNodeCommandTests(OneSilo silo)
 {
     [Fact]
+    public async Task AValueThatBeginsWithAnAtSign_IsNotTakenForAFile()
+    {
+        (await silo.RunAsync(["znodes", "create", "/mention", "@alice"])).Done();
+
+        Assert.Equal("@alice\n", (await silo.RunAsync(["znodes", "get", "/mention"])).Done().Out);
+    }
+
+    [Fact]
     public async Task Znode_IsCreatedReadSetListedAndDeleted()
     {
         Assert.Equal("Created /life\n", (await silo.RunAsync(["znodes", "create", "/life", "first"])).Done().Out);

@@ -1,5 +1,6 @@
 using System.Globalization;
 using StreamCoord.Cli.Arguments;
+using StreamCoord.Clocks;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -12,15 +13,21 @@ internal static class Times
         {
             "earliest" or "beginning" or "start" or "oldest" => "earliest",
             "latest" or "end" or "newest" => "latest",
-            [_, ..] digits when digits.All(char.IsAsciiDigit) => text is ['@', .. { Length: 10 }] ? $"{digits}000" : digits,
+            { Length: 10 } seconds when text[0] == '@' && seconds.All(char.IsAsciiDigit) => $"{seconds}000",
+            // Other numbers are more likely seconds, microseconds, an age or a date such as 20260131 than a time before 1973 or after 2286.
+            [_, ..] digits when digits.All(char.IsAsciiDigit) => digits is "0" or { Length: 12 or 13 }
+                ? digits
+                : throw CliException.Usage(
+                    $"The time '{text}' is ambiguous. Give milliseconds since 1970, seconds after an @ as in @1769860800, "
+                        + "an age such as 30m, or a date such as 2026-01-31."
+                ),
             var age when Units.TryParseDurationMs(age is ['-', .. var unsigned] ? unsigned : age) is { } ageMs =>
                 $"{Math.Max(0, call.Terminal.Time.GetUtcNow().ToUnixTimeMilliseconds() - ageMs)}",
-            var date
-                when DateTimeOffset.TryParse(date, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time) =>
-                time.ToUnixTimeMilliseconds().ToString(CultureInfo.InvariantCulture),
+            var date when GivenTimes.Parse(date) is { } time => Math.Max(0, time.ToUnixTimeMilliseconds())
+                .ToString(CultureInfo.InvariantCulture),
             _ => throw CliException.Usage(
                 $"'{text}' is not a valid time. Use earliest, latest, an age such as 1h30m, "
-                    + "milliseconds since 1970 or something like 2026-01-31T12:00:00Z."
+                    + "milliseconds since 1970, or a date that begins with its year, such as 2026-01-31T12:00:00Z."
             ),
         };
 }

@@ -222,6 +222,7 @@ internal static class TopicCommands
         {
             throw CliException.Usage("--before needs --partition for an offset, because offsets are per partition.");
         }
+        string? time = isOffset ? null : call.TimeOf(before);
         IReadOnlyList<TopicUser> readers = (await TopicListCommands.FindUsageAsync(call, topic))?.Readers ?? [];
         if (readers.Count > 0 || !call.Value(LossConfirmation.Yes))
         {
@@ -239,7 +240,7 @@ internal static class TopicCommands
         List<PartitionStart> starts = [];
         foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
         {
-            long end = isOffset ? offset : await FindOffsetAsync(call, topic, partition, call.TimeOf(before));
+            long end = time is null ? offset : await FindOffsetAsync(call, topic, partition, time);
             starts.Add(await call.SendAsync(RecordApi.Trim(topic, partition, before: end)));
         }
         call.Print(starts, () =>

@@ -1,4 +1,3 @@
-using System.Globalization;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Groups;
@@ -16,16 +15,9 @@ internal sealed class ResetPlanResource(IGrainFactory grains, IResetPlanner plan
     public async Task<Page<PlannedOffset>> GetAsync(HttpContext context)
     {
         long? wanted = RequestParameters.OptionalNumber(context, "offset");
-        long timestampMs = RequestParameters.Query(context, "to") switch
-        {
-            null when wanted is not null => OffsetTimestamps.Earliest,
-            "earliest" => OffsetTimestamps.Earliest,
-            "latest" => OffsetTimestamps.Latest,
-            var text when long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long number) => number,
-            _ => throw new RequestException(
-                GatewayErrors.InvalidRequest("The parameter 'to' must be earliest, latest or milliseconds since 1970.")
-            ),
-        };
+        long timestampMs = RequestParameters.OptionalPosition(context, "to")
+            ?? (wanted is null ? (long?)null : OffsetTimestamps.Earliest)
+            ?? throw new RequestException(GatewayErrors.InvalidRequest("Specify 'to': earliest, latest or milliseconds since 1970."));
         FetchOffsetsReply reply = await grains
             .GetGrain<IConsumerGroupGrain>(GroupKey.Of(RequestParameters.Group(context)))
             .FetchOffsets(null);

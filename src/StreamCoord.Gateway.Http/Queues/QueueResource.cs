@@ -133,13 +133,8 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
 
     public async Task ResetAsync(HttpContext context)
     {
-        long timestampMs = RequestParameters.Query(context, "to") switch
-        {
-            "earliest" => OffsetTimestamps.Earliest,
-            "latest" => OffsetTimestamps.Latest,
-            _ => RequestParameters.OptionalNumber(context, "to")
-                ?? throw new RequestException(GatewayErrors.InvalidRequest("Specify 'to': earliest, latest or milliseconds since 1970.")),
-        };
+        long timestampMs = RequestParameters.OptionalPosition(context, "to")
+            ?? throw new RequestException(GatewayErrors.InvalidRequest("Specify 'to': earliest, latest or milliseconds since 1970."));
         TopicDescription topic = await TopicLookup.DescribeAsync(grains, RequestParameters.WritableTopic(context));
         await operations.ResetAsync(
             RequestParameters.Group(context),

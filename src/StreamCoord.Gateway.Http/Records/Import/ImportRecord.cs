@@ -2,6 +2,7 @@ using System.Buffers;
 using System.Buffers.Text;
 using System.Text.Json;
 using StreamCoord.Api.Models;
+using StreamCoord.Clocks;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
 
@@ -13,13 +14,6 @@ namespace StreamCoord.Gateway.Http.Records;
 /// </summary>
 internal sealed class ImportRecord : IDisposable
 {
-    /// <summary>
-    /// Timestamps from here to <see cref="SecondsMax"/> are assumed to be seconds (years 2001 to 2100). As milliseconds they would fall in
-    /// early 1970, and retention would delete the records immediately.
-    /// </summary>
-    private const long SecondsMin = 1_000_000_000;
-    private const long SecondsMax = 4_102_444_800;
-
     private readonly PooledBuffer _bytes = new();
     private readonly List<RecordHeader> _headers = [];
     private (int At, int Length)? _key;
@@ -209,9 +203,7 @@ internal sealed class ImportRecord : IDisposable
             case "partition" when reader.TokenType == JsonTokenType.Null:
                 return;
             case "timestamp"
-                when reader.TokenType == JsonTokenType.Number
-                    && reader.TryGetInt64(out long seconds)
-                    && seconds is >= SecondsMin and <= SecondsMax:
+                when reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out long seconds) && GivenTimes.IsInSeconds(seconds):
                 Refuse($"Timestamp {seconds} is in seconds; use milliseconds since 1970.");
                 return;
             case "timestamp" when reader.TokenType == JsonTokenType.Number && reader.TryGetInt64(out long timestampMs):

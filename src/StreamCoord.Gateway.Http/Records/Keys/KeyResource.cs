@@ -18,7 +18,7 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
         string topic = access.Readable(context);
         IList<EntityTagHeaderValue> known = KeyTag.ParseList(context.Request.Headers.IfNoneMatch);
         TopicDecoder? decoder = TopicDecoder.IfRequested(context, topic);
-        long? atMs = RequestParameters.OptionalNumber(context, "at");
+        long? atMs = RequestParameters.OptionalTime(context, "at");
         int? partition = RequestParameters.OptionalPartition(context);
         byte[] key = await lookup.KeyOfAsync(context, topic);
         ConsumedRecord? found =
@@ -82,7 +82,7 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
         {
             IsNewestFirst = RequestParameters.Choice(context, "order", "oldest", "newest") == "newest",
             From = RequestParameters.OptionalNumber(context, "offset") is { } offset ? new Offset(offset) : null,
-            AtMs = RequestParameters.OptionalNumber(context, "at"),
+            AtMs = RequestParameters.OptionalTime(context, "at"),
             RecordsMax = RequestParameters.Number(context, "limit", 100, 1, LimitMax),
         };
         return lookup.ReadPageAsync(topic, query, RequestParameters.OptionalPartition(context), context.RequestAborted);

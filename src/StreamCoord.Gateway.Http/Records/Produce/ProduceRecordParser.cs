@@ -1,6 +1,6 @@
-using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using StreamCoord.Clocks;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 
@@ -61,19 +61,9 @@ internal static class ProduceRecordParser
         {
             return null;
         }
-        if (
-            timestamp.ValueKind != JsonValueKind.String
-            || !DateTimeOffset.TryParse(
-                timestamp.GetString(),
-                CultureInfo.InvariantCulture,
-                DateTimeStyles.AssumeUniversal,
-                out DateTimeOffset time
-            )
-        )
-        {
-            throw Refusal("'timestamp' is not a time such as \"2026-02-05T19:14:42Z\".");
-        }
-        return time.ToUnixTimeMilliseconds();
+        return timestamp.ValueKind == JsonValueKind.String && GivenTimes.Parse(timestamp.GetString()) is { } time
+            ? time.ToUnixTimeMilliseconds()
+            : throw Refusal("'timestamp' is not a time such as \"2026-02-05T19:14:42Z\".");
     }
 
     private static RecordHeader[] ParseHeaders(JsonElement record)

@@ -13,7 +13,7 @@ internal sealed class RecordListResource(IGrainFactory grains, HeardTopics heard
         bool isBackwards = RequestParameters.Choice(context, "order", "newest", "oldest") == "newest";
         int limit = RequestParameters.Number(context, "limit", 50, 1, 1_000);
         int bytesMax = Previews.BytesMaxOf(context);
-        long? atMs = RequestParameters.OptionalNumber(context, "at");
+        long? atMs = RequestParameters.OptionalTime(context, "at");
         long? atOffset = RequestParameters.OptionalNumber(context, "offset");
         MergeCursor? cursor = RequestParameters.Query(context, "cursor") is { } text ? MergeCursor.Parse(text) : null;
         CancellationToken stop = context.RequestAborted;

@@ -1,4 +1,3 @@
-using System.Globalization;
 using StreamCoord.Api.Models;
 using StreamCoord.Partitions;
 
@@ -11,7 +10,7 @@ internal sealed class PartitionInspectionResource(IGrainFactory grains, Partitio
     public async Task<PartitionOffset> FindOffsetAsync(HttpContext context)
     {
         var partition = new TopicPartition(RequestParameters.Topic(context), RequestParameters.Partition(context));
-        long timestamp = TimestampOf(RequestParameters.Query(context, "at") ?? "latest");
+        long timestamp = RequestParameters.OptionalPosition(context, "at") ?? OffsetTimestamps.Latest;
         OffsetReply found = await reads.FindOffsetAsync(partition, timestamp, context.RequestAborted);
         RequestException.ThrowIfFailed(found.Error, found.Message);
         // Like Kafka's tools, return the end offset if all records are older.
@@ -34,15 +33,4 @@ internal sealed class PartitionInspectionResource(IGrainFactory grains, Partitio
             select new DamagedOffsets(range.From.Value, range.To.Value, range.File, range.PositionBytes, range.Reason);
         return new VerificationResult(reply.BatchCount, reply.SizeBytes, [.. damage]);
     }
-
-    private static long TimestampOf(string at) =>
-        at switch
-        {
-            "earliest" => OffsetTimestamps.Earliest,
-            "latest" => OffsetTimestamps.Latest,
-            _ when long.TryParse(at, NumberStyles.None, CultureInfo.InvariantCulture, out long timestampMs) => timestampMs,
-            _ => throw new RequestException(
-                GatewayErrors.InvalidRequest($"The parameter at is '{at}': expected milliseconds since 1970, 'earliest' or 'latest'.")
-            ),
-        };
 }

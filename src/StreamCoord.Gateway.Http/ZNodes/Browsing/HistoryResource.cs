@@ -1,4 +1,3 @@
-using System.Globalization;
 using System.Text.Json;
 using StreamCoord.Api.Models;
 using StreamCoord.Events;
@@ -67,7 +66,7 @@ internal sealed class HistoryResource(ITreeInspector tree, ZNodeRequests request
         AclEntry[] acl = [.. revision.LastAcl ?? [], AclEntry.NoOwner];
         WriteOperation write =
             RequestParameters.Query(context, "version") is not null
-                ? new SetDataOperation(path, data, RequestParameters.Number(context, "version", 0, 0, int.MaxValue))
+                ? new SetDataOperation(path, data, RequestParameters.Number(context, "version", 0, int.MinValue, int.MaxValue))
             : revision.IsEphemeral ? throw Invalid($"{path} was ephemeral, so only its client can create it again.")
             : revision.TtlMs is { } ttlMs ? new CreateOperation(path, data, acl, CreateMode.PersistentWithTtl, ttlMs)
             : new CreateOperation(path, data, acl, revision.IsContainer ? CreateMode.Container : CreateMode.Persistent);
@@ -78,9 +77,7 @@ internal sealed class HistoryResource(ITreeInspector tree, ZNodeRequests request
     private static RequestException Invalid(string message) => new(ZNodeErrors.BadArguments(message));
 
     private long SinceMs(HttpContext context) =>
-        RequestParameters.Query(context, "since") is not { } text ? time.GetUtcNow().AddDays(-1).ToUnixTimeMilliseconds()
-        : long.TryParse(text, CultureInfo.InvariantCulture, out long sinceMs) ? sinceMs
-        : throw Invalid("'since' must be a time in milliseconds since 1970.");
+        RequestParameters.OptionalTime(context, "since") ?? time.GetUtcNow().AddDays(-1).ToUnixTimeMilliseconds();
 
     private async Task<ZNodeRevision> FindAsync(ZNodeCaller caller, string path, Zxid zxid, CancellationToken stop)
     {

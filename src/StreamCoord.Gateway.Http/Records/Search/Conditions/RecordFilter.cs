@@ -20,8 +20,8 @@ internal sealed class RecordFilter
         _json = RequestParameters.Query(context, "json") is { } json ? ParseJson(json) : null;
         _key = RequestParameters.Query(context, "key") is { } key ? Encoding.UTF8.GetBytes(key) : null;
         _header = RequestParameters.Query(context, "header")?.Split('=', 2).Select(Encoding.UTF8.GetBytes).ToArray();
-        FromMs = RequestParameters.OptionalNumber(context, "from");
-        _toMs = RequestParameters.OptionalNumber(context, "to");
+        FromMs = RequestParameters.OptionalTime(context, "from");
+        _toMs = RequestParameters.OptionalTime(context, "to");
     }
 
     public long? FromMs { get; }

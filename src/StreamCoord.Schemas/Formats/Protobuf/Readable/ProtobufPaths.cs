@@ -2,6 +2,7 @@ using System.Globalization;
 using System.Text.Json;
 using Google.Protobuf;
 using Google.Protobuf.WellKnownTypes;
+using StreamCoord.Clocks;
 
 namespace StreamCoord.Schemas.Formats.Protobuf;
 
@@ -49,9 +50,9 @@ internal static class ProtobufPaths
         field switch
         {
             { Message: { Form: JsonForm.OnlyField, Fields: [var wrapped] } } => Respell(wrapped, text),
-            { Message.Form: JsonForm.Timestamp }
-                when DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out var time) =>
-                JsonFormatter.Default.Format(time.ToTimestamp()),
+            { Message.Form: JsonForm.Timestamp } when GivenTimes.Parse(text) is { } time => JsonFormatter.Default.Format(
+                time.ToTimestamp()
+            ),
             { Enum: { } type }
                 when int.TryParse(text, CultureInfo.InvariantCulture, out int number) && type.Names.TryGetValue(number, out string? name) =>
                 $"\"{name}\"",
