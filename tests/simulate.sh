@@ -12,6 +12,7 @@
 #   tests/simulate.sh --apps               whole silos, and programs with the C# client
 #   tests/simulate.sh --echoes             whole silos, whose grain calls arrive again after their responses
 #   tests/simulate.sh --backups            whole silos with incremental backups, each of which is checked
+#   tests/simulate.sh --sizes              whole silos that are added, removed, replaced, drained and restarted
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

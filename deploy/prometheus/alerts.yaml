@@ -39,7 +39,7 @@ groups:
           severity: warning
         annotations:
           summary: The quorum cannot lose any voter.
-          description: Add voters with streamcoord cluster add until there are three.
+          description: Start silos until there are three that are not drained. They become voters by themselves.
       - alert: StreamCoordQuorumUnstable
         expr: min by (job) (changes(streamcoord_quorum_term[15m])) > 10
         labels:

@@ -15,7 +15,8 @@ var znodes = new Option<bool>("--znodes") { Description = "Run whole silos, and 
 var apps = new Option<bool>("--apps") { Description = "Run whole silos, and programs with the C# client." };
 var echoes = new Option<bool>("--echoes") { Description = "Run whole silos, and deliver grain calls again after their responses." };
 var backups = new Option<bool>("--backups") { Description = "Run whole silos with incremental backups, and check every backup." };
-Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps, echoes, backups];
+var sizes = new Option<bool>("--sizes") { Description = "Run whole silos, and add, remove, replace, drain and restart them." };
+Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps, echoes, backups, sizes];
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
     seed,
@@ -30,12 +31,13 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     apps,
     echoes,
     backups,
+    sizes,
 };
 command.Validators.Add(given =>
 {
     if (kinds.Count(given.GetValue) > 1)
     {
-        given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes, --apps, --echoes and --backups.");
+        given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes, --apps, --echoes, --backups and --sizes.");
     }
 });
 command.SetAction(given =>

@@ -49,6 +49,7 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
                 "--apps" => new BrokerSchedule(world, Focus.Apps),
                 "--echoes" => new BrokerSchedule(world, Focus.Echoes),
                 "--backups" => new IncrementalSchedule(world),
+                "--sizes" => new SizeSchedule(world),
                 "--leases" => new LeaseSchedule(world),
                 _ => new Schedule(world, kind == "--keys"),
             };

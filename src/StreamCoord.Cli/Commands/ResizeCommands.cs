@@ -26,7 +26,7 @@ internal static class ResizeCommands
         [
             (new Command("add", "Make a running silo a voter of the quorum.") { Node }, AddAsync),
             (
-                new Command("remove", "Move all replicas off a running or dead silo, and take away its vote.") { Node, LowerReplication },
+                new Command("remove", "Move all replicas off a running or dead silo, and pass on its vote.") { Node, LowerReplication },
                 RemoveAsync
             ),
             (new Command("replace", "Give a silo's vote to another silo, and remove it.") { Node, Successor }, ReplaceAsync),

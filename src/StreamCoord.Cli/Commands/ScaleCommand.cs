@@ -94,20 +94,12 @@ internal static class ScaleCommand
 
     private static async Task MoveVotesAsync(Invocation call, int count)
     {
-        while (
-            await QuorumView.FindAsync(call) is { Summary.Members: var members }
-            && members.FirstOrDefault(member => member.IsVoter && member.BrokerId >= count) is { } leaving
-        )
+        foreach (QuorumMemberSummary member in (await QuorumView.FindAsync(call))?.Summary.Members ?? [])
         {
-            QuorumMemberSummary? successor = members.FirstOrDefault(member =>
-                member is { IsVoter: false, IsAlive: true } && member.BrokerId < count
-            );
-            // With an even number, the successor has already been added.
-            ApiRoute change =
-                successor is not null && members.Count(member => member.IsVoter) % 2 == 1
-                    ? ClusterApi.AddVoter(successor.BrokerId)
-                    : ClusterApi.RemoveVoter(leaving.BrokerId);
-            await call.SendAsync(change);
+            if (member.IsVoter && member.BrokerId >= count)
+            {
+                await call.SendAsync(ClusterApi.RemoveVoter(member.BrokerId));
+            }
         }
     }
 

@@ -3,6 +3,7 @@ using Microsoft.Extensions.DependencyInjection.Extensions;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Capabilities;
+using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Hosting;
@@ -39,14 +40,14 @@ public static class TopicHosting
         }
         else if (store is QuorumClusterStore quorum)
         {
-            silo.Services.AddSingleton<IQuorum>(provider =>
-                ActivatorUtilities.CreateInstance<QuorumAdministration>(provider, quorum.Member)
-            );
+            silo.Services.AddSingleton(quorum);
+            silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<QuorumAdministration>(provider, quorum.Member));
             silo.Services.AddSingleton(provider => ActivatorUtilities.CreateInstance<QuorumHealth>(provider, quorum.Member));
             silo.Services.AddHostedService(provider => provider.GetRequiredService<QuorumHealth>());
         }
         silo.Services.AddSingleton(options);
         silo.Services.AddSingleton<IdSource>(Guid.NewGuid);
+        silo.Services.AddSingleton<PauseWatch>();
         silo.Services.AddSingleton<BrokerSettingsInForce>();
         silo.Services.AddSingleton<ILeadershipTable>(provider =>
         {

@@ -27,6 +27,7 @@ internal sealed class TestCluster : IAsyncDisposable
     private static readonly string[] BalanceOptions =
     [
         "--StreamCoord:Balance:Mode=Off",
+        "--StreamCoord:Topics:LeaderBalanceIntervalMs=0",
         "--StreamCoord:Balance:IntervalMs=2000",
         "--StreamCoord:Balance:HealAfterMs=5000",
         "--StreamCoord:Balance:DiskPercentMax=100",

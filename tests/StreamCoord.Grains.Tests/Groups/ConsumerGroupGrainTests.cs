@@ -123,6 +123,25 @@ public sealed class ConsumerGroupGrainTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task APauseOfTheSilo_ExpelsOnlyTheMembersThatStaySilent()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));
+        await StartAsync(time: time);
+        JoinGroupReply member = await Client("g").FormAsync();
+        await Client("silent").FormAsync();
+
+        time.Advance(TimeSpan.FromSeconds(15));
+        await PassAsync(time, 3_000);
+
+        Assert.Equal(ErrorCode.None, await Client("g").HeartbeatAsync(member));
+        await UntilAsync(time, async () =>
+        {
+            Assert.Equal(ErrorCode.None, await Client("g").HeartbeatAsync(member));
+            return (await Client("silent").Group.Describe()).State == GroupState.Empty;
+        });
+    }
+
+    [Fact]
     public async Task Offsets_AreForgotten_AfterTheRetention_WithTheirGroup()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));

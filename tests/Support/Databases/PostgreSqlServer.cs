@@ -22,6 +22,9 @@ public sealed class PostgreSqlServer : IAsyncDisposable
 
     private string Data => _directory.Combine("data");
 
+    /// <summary>The data directory that is to replace the present one.</summary>
+    private string Next => _directory.Combine("next");
+
     private string ProcessIdFile => Path.Combine(Data, "postmaster.pid");
 
     /// <summary>The connection string of a new, empty database.</summary>
@@ -71,6 +74,42 @@ public sealed class PostgreSqlServer : IAsyncDisposable
             "--options",
             $"-c listen_addresses='{_listenAddress}' -c unix_socket_directories={_directory.Path} -c fsync=off -c max_connections=200"
         );
+
+    /// <summary>Moves the databases to a new server with pg_upgrade.</summary>
+    public async Task UpgradeAsync()
+    {
+        await RunAsync("pg_ctl", "stop", "--wait", "--pgdata", Data, "--mode", "fast");
+        await InitializeAsync(Next);
+        string programs = Prerequisite.PostgreSql();
+        string[] arguments = ["-b", programs, "-B", programs, "-d", Data, "-D", Next, "-U", "streamcoord", "--link"];
+        // It writes its scripts and sockets to the working directory.
+        await RunProgramAsync("env", ["--chdir", _directory.Path, Tool("pg_upgrade"), .. arguments]);
+        await SwitchAsync();
+    }
+
+    /// <summary>Moves the databases to a new server with pg_dumpall.</summary>
+    public async Task DumpAndRestoreAsync()
+    {
+        string dump = _directory.Combine("dump.sql");
+        await RunAsync("pg_dumpall", "--host", _directory.Path, "--username", "streamcoord", "--file", dump);
+        await StopAsync();
+        await InitializeAsync(Next);
+        await SwitchAsync();
+        await RunAsync("psql", "--quiet", "--host", _directory.Path, "--username", "streamcoord", "--file", dump, "postgres");
+    }
+
+    /// <summary>Creates a standby that receives no further changes.</summary>
+    public Task CreateStandbyAsync() =>
+        RunAsync("pg_basebackup", "-h", _directory.Path, "-U", "streamcoord", "-D", Next, "--checkpoint", "fast", "--no-sync");
+
+    /// <summary>Stops the server abruptly, and promotes the standby in its place.</summary>
+    public async Task FailOverAsync()
+    {
+        await StopAsync();
+        await RunProgramAsync("touch", [Path.Combine(Next, "standby.signal")]);
+        await SwitchAsync();
+        await RunAsync("pg_ctl", "promote", "--wait", "--pgdata", Data);
+    }
 
     /// <summary>Sends SIGSTOP to the server and its child processes. Connections stay open but get no responses.</summary>
     public void Pause()
@@ -122,22 +161,21 @@ public sealed class PostgreSqlServer : IAsyncDisposable
         {
             await SystemTool.RunAsync("chown", "postgres", _directory.Path);
         }
-        await RunAsync(
-            "initdb",
-            "--pgdata",
-            Data,
-            "--username",
-            "streamcoord",
-            "--auth",
-            "trust",
-            "--no-sync",
-            "--encoding",
-            "UTF8",
-            "--locale",
-            "C"
-        );
-        await File.AppendAllTextAsync(Path.Combine(Data, "pg_hba.conf"), $"host all all {PrivateAddresses} trust\n");
+        await InitializeAsync(Data);
         await StartAgainAsync();
+    }
+
+    private static async Task InitializeAsync(string data)
+    {
+        await RunAsync("initdb", "-D", data, "-U", "streamcoord", "--auth", "trust", "--no-sync", "--encoding", "UTF8", "--locale", "C");
+        await File.AppendAllTextAsync(Path.Combine(data, "pg_hba.conf"), $"host all all {PrivateAddresses} trust\n");
+    }
+
+    private Task SwitchAsync()
+    {
+        Directory.Delete(Data, recursive: true);
+        Directory.Move(Next, Data);
+        return StartAgainAsync();
     }
 
     private string ConnectionString(string database) =>
@@ -151,10 +189,12 @@ public sealed class PostgreSqlServer : IAsyncDisposable
 
     private static string Tool(string name) => Path.Combine(Prerequisite.PostgreSql(), name);
 
-    private static Task RunAsync(string tool, params string[] arguments) =>
+    private static Task RunAsync(string tool, params string[] arguments) => RunProgramAsync(Tool(tool), arguments);
+
+    private static Task RunProgramAsync(string program, string[] arguments) =>
         Environment.IsPrivilegedProcess
-            ? SystemTool.RunAsync("runuser", ["-u", "postgres", "--", Tool(tool), .. arguments])
-            : SystemTool.RunAsync(Tool(tool), arguments);
+            ? SystemTool.RunAsync("runuser", ["-u", "postgres", "--", program, .. arguments])
+            : SystemTool.RunAsync(program, arguments);
 
     private static void ForEachWorker(int server, Action<int> act)
     {

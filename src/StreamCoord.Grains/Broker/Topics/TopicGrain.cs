@@ -493,18 +493,21 @@ internal sealed partial class TopicGrain(
         {
             _hasFailed = true;
             DeactivateOnIdle();
-            LogFailedChange(logger, failure, Name);
-            // A silo that stops cancels the waits for its tree.
-            return failure.IsUnavailable() || failure is IOException or OperationCanceledException or ObjectDisposedException
-                ? TopicReply.Refused(
+            // A silo that stops cancels the waits for its tree. The caller learns of an outage, and is often the controller, which retries.
+            if (failure.IsUnavailable() || failure is IOException or OperationCanceledException or ObjectDisposedException)
+            {
+                LogInterrupted(logger, Name, failure.Message);
+                return TopicReply.Refused(
                     ErrorCode.KafkaStorageError,
                     $"The znode tree or the leadership table failed while changing topic '{Name}': "
                         + $"{failure.Message} Check the disk and the quorum or database, and retry."
-                )
-                : TopicReply.Refused(
-                    ErrorCode.UnknownServerError,
-                    $"A change to topic '{Name}' failed and may be partly applied. Check the silo log and retry."
                 );
+            }
+            LogFailedChange(logger, failure, Name);
+            return TopicReply.Refused(
+                ErrorCode.UnknownServerError,
+                $"A change to topic '{Name}' failed and may be partly applied. Check the silo log and retry."
+            );
         }
         finally
         {
@@ -825,6 +828,9 @@ internal sealed partial class TopicGrain(
 
     [LoggerMessage(2201, LogLevel.Error, "A change to topic {Topic} failed and may be partly applied.")]
     private static partial void LogFailedChange(ILogger logger, Exception failure, string topic);
+
+    [LoggerMessage(2206, LogLevel.Information, "A request for topic {Topic} was interrupted, and its caller is told to retry: {Reason}")]
+    private static partial void LogInterrupted(ILogger logger, string topic, string reason);
 
     [LoggerMessage(2204, LogLevel.Warning, "The leadership rows of topic {Topic} could not be checked; retrying: {Reason}")]
     private static partial void LogUnsettled(ILogger logger, string topic, string reason);

@@ -1,5 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
+using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Startup;
 
 namespace StreamCoord.Grains.Balancing;
@@ -27,5 +29,11 @@ internal sealed class BalancingFeature : IFeature
         services.AddSingleton<IStopCheck, StopCheck>();
         services.AddSingleton<IBalancer, Balancer>();
         services.AddReportingParticipant<BalanceJob>();
+        services.AddParticipant<LeaderReturn>();
+        if (setup.Get<IClusterStore>() is QuorumClusterStore)
+        {
+            services.AddParticipant<VoterKeeper>();
+            services.AddSingleton<IQuorum>(provider => provider.GetRequiredService<VoterKeeper>());
+        }
     }
 }

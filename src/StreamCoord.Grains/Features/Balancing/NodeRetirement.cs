@@ -13,10 +13,9 @@ internal sealed class NodeRetirement(
     LeadershipCache rows,
     IBrokerDrain drain,
     BalancePolicyStore policies,
-    IBrokers brokers,
     BalanceOptions options,
     MonotonicClock clock,
-    IQuorum? quorum = null
+    VoterKeeper? quorum = null
 )
 {
     // Since when each observer has been silent that is in no roster, because its silo ended before it had joined the tree.
@@ -28,7 +27,7 @@ internal sealed class NodeRetirement(
         foreach (NodeId node in roster.In(NodeState.Lost))
         {
             bool isEmpty = !rows.All.Any(row => rows.Roles.IsToLead(row, node));
-            if (await TryLeaveQuorumAsync(node, isEmpty, roster) && isEmpty)
+            if (await TryLeaveQuorumAsync(node, isEmpty) && isEmpty)
             {
                 // The mark keeps the node in the roster until a later drain finds that the tree has dropped it too.
                 if (!(await policies.ReadAsync()).Drained.Contains(node.Value))
@@ -52,30 +51,13 @@ internal sealed class NodeRetirement(
     }
 
     // Returns false if the node is still a member.
-    private async Task<bool> TryLeaveQuorumAsync(NodeId node, bool isEmpty, Roster roster)
+    private async Task<bool> TryLeaveQuorumAsync(NodeId node, bool isEmpty)
     {
         IReadOnlyList<QuorumNode> members = quorum is null ? [] : (await quorum.DescribeAsync()).Members;
         if (members.FirstOrDefault(member => member.Node == node) is not { } leaving)
         {
             return true;
         }
-        int voters = members.Count(member => member.IsVoter);
-        // With an even number, the successor has already been added.
-        bool mayLeave = leaving.IsVoter ? (voters > 2 && voters % 2 == 0) || await TryAddVoterAsync(members, roster) : isEmpty;
-        return mayLeave && await quorum!.RemoveVoterAsync(node) is null;
-    }
-
-    private async Task<bool> TryAddVoterAsync(IReadOnlyList<QuorumNode> members, Roster roster)
-    {
-        PlacedNode[] fit =
-        [
-            .. members
-                .Where(member => member.IsLive)
-                .Select(member => member.Node)
-                .Intersect(roster.In(NodeState.Active))
-                .Select(node => new PlacedNode(node, brokers.Find(node)?.Rack)),
-        ];
-        NodeId? successor = new PlacementPlanner(fit, []).Choose(members.Where(member => member.IsVoter).Select(member => member.Node));
-        return successor is not null && await quorum!.AddVoterAsync(successor.Value) is null;
+        return (leaving.IsVoter || isEmpty) && await quorum!.TryRelieveAsync(node);
     }
 }

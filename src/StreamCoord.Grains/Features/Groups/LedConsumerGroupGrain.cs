@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
+using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Partitions;
@@ -25,6 +26,7 @@ internal sealed class LedConsumerGroupGrain(
     GroupServices around,
     GroupOptions options,
     TimeProvider time,
+    PauseWatch pauses,
     ILogger<LedConsumerGroupGrain> logger,
     ClientLimits? limits = null
 ) : Grain, ILedConsumerGroupGrain
@@ -387,6 +389,11 @@ internal sealed class LedConsumerGroupGrain(
 
     private Task TickAsync()
     {
+        if (pauses.GraceLeftMs is > 0 and var graceMs)
+        {
+            _timer!.Change(TimeSpan.FromMilliseconds(graceMs), Timeout.InfiniteTimeSpan);
+            return Task.CompletedTask;
+        }
         _dueMs = long.MaxValue;
         if (_live is { IsClosed: false } live)
         {

@@ -1,5 +1,5 @@
 using Orleans.Concurrency;
-using StreamCoord.Clocks;
+using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Groups;
@@ -8,7 +8,7 @@ namespace StreamCoord.Grains.Groups;
 
 /// <summary>Lists the groups in the <c>__consumer_offsets</c> partitions that this silo leads. Stateless.</summary>
 [Reentrant, NodePlacement, GrainType("led-group-catalogue")]
-internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeProvider time) : Grain, ILedGroupCatalogueGrain
+internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, PauseWatch pauses) : Grain, ILedGroupCatalogueGrain
 {
     public async Task<ListGroupsReply> List()
     {
@@ -21,7 +21,7 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, TimeP
                 OffsetsTerm term = await partition.GetTermAsync();
                 await term.RequireLeaseAsync();
                 groups.AddRange(term.Groups.Select(group => group.Listing));
-                groups.AddRange(term.Shares.Values.Select(group => group.List(time.Read().SteadyMs)));
+                groups.AddRange(term.Shares.Values.Select(group => group.List(pauses.RunningMs)));
             }
         }
         catch (CoordinatorUnavailableException exception)

@@ -19,6 +19,9 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
 
     private long _loggedAt;
 
+    // Why the database must not be used although it responds, as after a rollback; otherwise null.
+    private volatile string? _unusable;
+
     // The writes that have failed in a row: the last reason, and the timestamps of the first and the last. Guarded by the lock.
     private (string Reason, long First, long Last)? _refusals;
 
@@ -37,9 +40,10 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
     /// <summary>Describes the outage and its impact; null if the database is available.</summary>
     public string? Describe() =>
         Since is { } since
-            ? $"The {store} has been unreachable since {since:yyyy-MM-ddTHH:mm:ssZ}. "
-                + $"Leaders and in-sync replicas cannot change until it recovers. "
-                + $"If a silo fails, partitions that it led are offline, and acks=all writes fail on those that it followed."
+            ? _unusable
+                ?? $"The {store} has been unreachable since {since:yyyy-MM-ddTHH:mm:ssZ}. "
+                    + $"Leaders and in-sync replicas cannot change until it recovers. "
+                    + $"If a silo fails, partitions that it led are offline, and acks=all writes fail on those that it followed."
             : DescribeRefusals();
 
     /// <summary>Records why a write has failed; null if it has succeeded. A full or read-only store still serves reads.</summary>
@@ -65,11 +69,12 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
         }
     }
 
-    /// <summary>Records a failed request.</summary>
-    public void Failed(string reason)
+    /// <summary>Records a failed request. The reason for an unusable database names the remedy.</summary>
+    public void Failed(string reason, bool isUnusable = false)
     {
         lock (_lock)
         {
+            _unusable = isUnusable ? reason : null;
             bool isNew = _since is null;
             _since ??= time.GetUtcNow();
             if (isNew || time.GetElapsedTime(_loggedAt) >= LogInterval)

@@ -1,5 +1,6 @@
 using System.Collections.Concurrent;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Storage;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Replicas;
@@ -77,7 +78,7 @@ internal sealed class LeadershipPoller(
         {
             // The database may have been replaced meanwhile.
             _cursor = null;
-            outage.Failed(failure.Message);
+            outage.Failed(failure.Message, isUnusable: failure is DatabaseException);
         }
     }
 

@@ -45,7 +45,9 @@ internal sealed class Resignation(PartitionReplica replica, LeaderReplica term, 
             }
             isOver = false;
             context.MarkUnreachable(leader);
-            if (leader.FindSuccessor(wanted) is { } found)
+            // The replicas are ordered so that the others share a silo's partitions evenly.
+            IEnumerable<NodeId> heirs = wanted is { } only ? [only] : replica.Row.Replicas;
+            if (heirs.Select(heir => leader.FindSuccessor(heir)).FirstOrDefault(heir => heir is not null) is { } found)
             {
                 leader.Resign(found);
                 successor = found.Node;

@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Cluster;
 
 /// <summary>
 /// Identifies a PostgreSQL database by the server's system identifier and the object ids of the database and the leadership table.
-/// Restoring from a dump changes the identity; promoting a standby does not.
+/// Restoring from a dump changes the identity; promoting a standby does not. For pg_upgrade, see <see cref="DatabaseUpgrade"/>.
 /// </summary>
 internal static class DatabaseIdentity
 {
@@ -19,6 +19,9 @@ internal static class DatabaseIdentity
     /// <summary>The identity of a shared database.</summary>
     public static async Task<string> ReadAsync(Database database) =>
         $"{await FindServerAsync(database)}/{await QueryAsync(database, SelectObjects)}";
+
+    /// <summary>Whether two identities have the same object id for the leadership table.</summary>
+    public static bool HaveSameTable(string one, string other) => one.Split('/') is [_, _, var table] && other.Split('/')[^1] == table;
 
     // Some managed servers restrict this function to their administrators.
     private static async Task<string> FindServerAsync(Database database)

@@ -17,10 +17,12 @@ internal static class ChangedRows
             AND NOT pg_visible_in_snapshot(changed_by, @since::pg_snapshot)
         """;
 
-    // Transaction ids can be compared only within one run of one server, and on a table that was not replaced or emptied.
+    // Transaction ids can be compared only within one run of one server, and on a table that was not replaced or emptied. After
+    // the crash of one of its processes, the server may reuse ids, but keeps its start time. Its background processes then have new ids.
     private const string SelectState = """
         SELECT concat_ws('/', extract(epoch FROM pg_postmaster_start_time()), 'partition_leadership'::regclass::oid,
-                pg_relation_filenode('partition_leadership')),
+                pg_relation_filenode('partition_leadership'),
+                (SELECT min(pid) FROM pg_stat_get_activity(NULL) WHERE datid IS NULL AND usesysid IS NULL)),
             pg_current_snapshot()::text,
             (SELECT count(*) = 2 FROM pg_trigger WHERE tgrelid = 'partition_leadership'::regclass AND tgenabled IN ('O', 'A')
                 AND tgname IN ('note_change', 'note_deletion')),

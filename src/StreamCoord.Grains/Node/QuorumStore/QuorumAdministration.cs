@@ -6,7 +6,7 @@ using StreamCoord.Quorum.Raft;
 namespace StreamCoord.Grains.QuorumStore;
 
 /// <summary>Describes and changes the voters. The leader enforces the rules; they are checked here to explain a refusal.</summary>
-internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider time, IEventLog? events = null) : IQuorum
+internal sealed class QuorumAdministration(QuorumMember quorum, TimeProvider time, IEventLog? events = null)
 {
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(50);

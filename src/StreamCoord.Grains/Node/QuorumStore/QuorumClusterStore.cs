@@ -24,6 +24,9 @@ internal sealed class QuorumClusterStore(QuorumMember quorum) : IClusterStore
 
     public QuorumMember Member => quorum;
 
+    /// <summary>How many voters the cluster keeps, if it has that many silos.</summary>
+    public int VotersMin { get; init; } = 3;
+
     /// <summary>The nodes that vote or are about to, according to the local copy.</summary>
     public IEnumerable<NodeId> Voters =>
         quorum.Committed.Members.Where(member => member.Role != MemberRole.Observer).Select(member => new NodeId(member.Node));

@@ -173,7 +173,7 @@ internal sealed class SiloResources : IAsyncDisposable
     {
         QuorumEntry entry = OpenQuorum(wait);
         await entry.JoinAsync();
-        var store = new QuorumClusterStore(entry.Member);
+        var store = new QuorumClusterStore(entry.Member) { VotersMin = Options.Cluster.Voters };
         Known = await entry.WatchRecoveryAsync(cancel => ClusterEntry.EnterAsync(Store = store, Directory, null, _logging, cancel));
         await store.Membership.DeclareDeadAsync(Options.Node.NodeId);
     }
@@ -185,6 +185,7 @@ internal sealed class SiloResources : IAsyncDisposable
         if (Options.Cluster.ConnectionString is { } connectionString)
         {
             _database = await Database.OpenServerAsync(connectionString);
+            await DatabaseUpgrade.FollowAsync(_database, Directory.Path);
             if (Directory.HasQuorum)
             {
                 await QuorumMoves.ToDatabaseAsync(OpenQuorum(wait), Directory, _database, Options.Cluster, wait);

@@ -25,7 +25,7 @@ internal sealed class ClusterSettings
     /// <value>This silo's entry in Cluster:Nodes. The default port is 11110.</value>
     public IPEndPoint? Endpoint { get; init; }
 
-    /// <summary><c>Cluster:Voters</c>: new silos become voters until there are this many. Later ones are observers.</summary>
+    /// <summary><c>Cluster:Voters</c>: the cluster keeps at least this many voters. Further silos are observers.</summary>
     /// <value>3, of which one may fail. Of five, two may fail.</value>
     public int Voters { get; init; } = 3;
 

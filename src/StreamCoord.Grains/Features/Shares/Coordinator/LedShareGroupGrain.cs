@@ -1,6 +1,7 @@
 using Orleans.Concurrency;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
+using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Groups;
@@ -30,6 +31,7 @@ internal sealed class LedShareGroupGrain(
     ReplicaRegistry replicas,
     GroupOptions options,
     TimeProvider time,
+    PauseWatch pauses,
     Attempts attempts,
     ClientLimits? limits = null
 ) : Grain, ILedShareGroupGrain
@@ -44,7 +46,7 @@ internal sealed class LedShareGroupGrain(
 
     private TimeSpan LoadWait => TimeSpan.FromMilliseconds(options.LoadWaitMs);
 
-    private long NowMs => time.Read().SteadyMs;
+    private long NowMs => pauses.RunningMs;
 
     public Task<ConsumerHeartbeatReply> Heartbeat(ConsumerHeartbeatRequest request) =>
         ShareMembers.Check(GroupId, request) is { } problem
