@@ -12,8 +12,8 @@ public sealed class ClusterCommandTests(OneSilo silo)
     {
         (await silo.RunAsync(["topics", "create", "counted", "--partitions", "4"])).Done();
 
-        ToolResult text = (await silo.RunAsync(["cluster", "status"])).Done();
-        JsonNode status = JsonNode.Parse((await silo.RunAsync(["cluster", "status", "-o", "json"])).Done().Out)!;
+        ToolResult text = await Poll.ForAsync(() => silo.RunAsync(["cluster", "status"]), result => result.Code == ExitCodes.Done);
+        JsonNode status = JsonNode.Parse((await silo.RunAsync(["cluster", "status", "-o", "json"])).Out)!;
 
         Assert.Contains(", 0 without a leader, 0 under-replicated", text.Lines[0], StringComparison.Ordinal);
         Assert.Contains(silo.Silo.Kafka, text.Lines[2], StringComparison.Ordinal);

@@ -321,7 +321,7 @@ public sealed class ProblemTests : IAsyncDisposable
             ? $"{problem.Effect} It has lasted"
             : $"{problem.Effect} Run '{problem.Command}'. It has lasted";
         // A failing disk is not listed between a flush that succeeds and the next write.
-        await Poll.ForAsync(() => RunAsync("problems"), list => list.Out.Contains(advice, StringComparison.Ordinal));
+        await Poll.ForAsync(() => TryAsync("problems"), list => list.Out.Contains(advice, StringComparison.Ordinal));
         await Poll.ForAsync(() => http.GetStringAsync("/health/problems", Stop), list => list.Contains(advice, StringComparison.Ordinal));
         return problem;
     }

@@ -63,6 +63,9 @@ public sealed record BrokerSummary(
 {
     /// <summary>The version of StreamCoord that it runs; null if it is down or too old to say.</summary>
     public string? Version { get; init; }
+
+    /// <summary>True if it is listed as alive but has not responded, so that its state is unknown.</summary>
+    public bool IsSilent { get; init; }
 }
 
 /// <summary>The progress of moving all replicas off a broker.</summary>

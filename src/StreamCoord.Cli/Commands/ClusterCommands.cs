@@ -3,6 +3,7 @@ using System.Text.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -19,7 +20,7 @@ internal static class ClusterCommands
                 (
                     new Command(
                         "status",
-                        "Show brokers and voters. Exits with 1 if a voter is down, or a partition is offline or under-replicated."
+                        "Show brokers and voters. Exits with 1 unless all are known to work, and every partition is in sync."
                     ),
                     ShowStatusAsync
                 ),
@@ -54,10 +55,15 @@ internal static class ClusterCommands
         KafkaBroker[] brokers = await call.ListAsync(v3 => v3.Brokers());
         HashSet<int> alive = [.. brokers.Select(broker => broker.BrokerId)];
         List<PartitionPlacement> partitions = await ListPartitionsAsync(call);
-        // The console's figures. A caller who may not describe the cluster gets those of the topics that it can see.
-        IReadOnlyList<BrokerSummary> figures = await TryReadAsync(call, BrokerApi.List().With(limit: 1000)) is { } listed
-            ? JsonSerializer.Deserialize(listed, ApiJson.Of<Page<BrokerSummary>>())!.Items
-            : [];
+        List<string> doubts = [];
+        // These wait for a silo that does not respond, so they run together.
+        Task<QuorumSummary?> describing = FindAsync(call, ClusterApi.Quorum(), "The quorum", doubts);
+        Task<Overview?> surveying = FindAsync(call, ClusterApi.Overview(), "The list of problems", doubts);
+        IReadOnlyList<BrokerSummary> figures = (
+            await FindAsync(call, BrokerApi.List().With(limit: 1000), "The state of the brokers", doubts)
+        )?.Items
+            ?? [];
+        int[] silent = [.. figures.Where(broker => broker.IsSilent || !broker.IsAlive).Select(broker => broker.Id).Intersect(alive)];
         BrokerLoad[] loads =
         [
             .. brokers.Select(broker => new BrokerLoad(
@@ -74,25 +80,64 @@ internal static class ClusterCommands
         ];
         string[] offline = NamesOf(partitions.Where(partition => !alive.Contains(partition.Leader)));
         string[] underReplicated = NamesOf(partitions.Where(partition => partition.IsUnderReplicated(alive)));
-        // Without a majority, the problems above say so, and the brokers are still worth showing.
-        QuorumView? quorum = await TryReadAsync(call, ClusterApi.Quorum()) is { } json
-            ? new QuorumView(JsonSerializer.Deserialize(json, ApiJson.Default.QuorumSummary)!)
-            : null;
-        var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum?.Summary);
+        string[] unknown = NamesOf(partitions.Where(partition => silent.Contains(partition.Leader)));
+        QuorumSummary? quorum = await describing;
+        bool seesAll = await SeesAllTopicsAsync(call);
+        IReadOnlyList<Problem> listed = (await surveying)?.Problems ?? [];
+        doubts.AddRange(silent.Select(broker => $"Broker {broker} does not respond."));
+        doubts.AddRange(listed.Where(problem => IsFault(problem) || (problem.Kind is null && !seesAll)).Select(problem => problem.Message));
+        var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum)
+        {
+            UnknownPartitions = unknown,
+            SilentBrokers = silent,
+            Problems = [.. doubts],
+        };
         call.Print(status, () => Print(call.Out, status));
         if (brokers.Length > 1 && partitions.Count(partition => !partition.Brokers.Skip(1).Any()) is > 0 and var single)
         {
             await call.Terminal.Error.WriteLineAsync($"Partitions with one replica, whose broker must not fail: {single}.");
         }
-        if (
-            await TryReadAsync(call, AccessApi.Me(topic: "*")) is { } me
-            && JsonSerializer.Deserialize(me, ApiJson.Default.Identity) is { IsAuthorizationEnabled: true } caller
-            && !caller.Operations.Contains("DESCRIBE")
-        )
+        if (!seesAll)
         {
             await call.Terminal.Error.WriteLineAsync("The partitions are only those of the topics that you may describe.");
         }
-        return offline.Length + underReplicated.Length == 0 && quorum?.HasVoterDown != true ? ExitCodes.Done : ExitCodes.Refused;
+        bool hasVoterDown = quorum is not null && new QuorumView(quorum).HasVoterDown;
+        return offline.Length + underReplicated.Length + doubts.Count == 0 && !hasVoterDown ? ExitCodes.Done : ExitCodes.Refused;
+    }
+
+    // The other problems are those of clients, or do not keep the silos from serving.
+    private static bool IsFault(Problem problem) =>
+        problem.Kind
+            is "silo-not-ready"
+                or "broker-down"
+                or "store-unreachable"
+                or "tree-unavailable"
+                or "disk-refuses-writes"
+                or "replica-waits"
+                or "topic-offline"
+                or "topic-under-min-isr";
+
+    private static async Task<bool> SeesAllTopicsAsync(Invocation call) =>
+        await TryReadAsync(call, AccessApi.Me(topic: "*")) is { } me
+        && JsonSerializer.Deserialize(me, ApiJson.Default.Identity) is { } caller
+        && (!caller.IsAuthorizationEnabled || caller.Operations.Contains("DESCRIBE"));
+
+    // The rest is still worth showing if one part cannot be read. Only "not found" means that the cluster has no such part.
+    private static async Task<T?> FindAsync<T>(Invocation call, ApiRoute<T> route, string part, List<string> doubts)
+        where T : class
+    {
+        try
+        {
+            return await call.FindAsync(route);
+        }
+        catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
+        {
+            lock (doubts)
+            {
+                doubts.Add($"{part} could not be read: {refusal.Message}");
+            }
+            return null;
+        }
     }
 
     private static async Task<string?> TryReadAsync(Invocation call, ApiRoute route)
@@ -129,6 +174,7 @@ internal static class ClusterCommands
             $"Cluster {status.ClusterId}: "
                 + $"{Counted.Of(status.PartitionCount, "partition")}, "
                 + $"{offline.Length} without a leader, {underReplicated.Length} under-replicated"
+                + (status.UnknownPartitions.Length > 0 ? $", {status.UnknownPartitions.Length} unknown" : "")
         );
         var columns = new Columns("BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS", "VERSION");
         foreach (BrokerLoad broker in status.Brokers)
@@ -145,8 +191,10 @@ internal static class ClusterCommands
         columns.WriteTo(writer);
         if (status.Quorum is { } quorum)
         {
-            writer.WriteLine(new QuorumView(quorum));
+            writer.WriteLine(new QuorumView(quorum) { Silent = status.SilentBrokers });
         }
+        Array.ForEach(status.Problems, problem => writer.WriteLine(ForeignText.OneLine(problem)));
+        Array.ForEach(status.UnknownPartitions, name => writer.WriteLine($"unknown: {name}"));
         Array.ForEach(offline, name => writer.WriteLine($"without a leader: {name}"));
         Array.ForEach(underReplicated, name => writer.WriteLine($"under-replicated: {name}"));
     }
@@ -185,5 +233,14 @@ internal static class ClusterCommands
         string[] OfflinePartitions,
         string[] UnderReplicatedPartitions,
         QuorumSummary? Quorum
-    );
+    )
+    {
+        /// <summary>The partitions whose leader is listed as alive, but does not respond.</summary>
+        public string[] UnknownPartitions { get; init; } = [];
+
+        public int[] SilentBrokers { get; init; } = [];
+
+        /// <summary>What else keeps the cluster from counting as healthy, including the parts that could not be read.</summary>
+        public string[] Problems { get; init; } = [];
+    }
 }

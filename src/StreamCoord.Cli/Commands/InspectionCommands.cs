@@ -48,11 +48,7 @@ internal static class InspectionCommands
                             [$"{ModelOutput.Time(made.Timestamp)} {made.Subject.Kind} {made.Subject.Name}: {made.Message}"]
                         )
                 ),
-                (new Command("problems", "List what needs attention."), call =>
-                    call.ShowAsync(ClusterApi.Overview(), overview =>
-                        overview.Problems.Select(problem => problem.Describe()).DefaultIfEmpty("All is well.")
-                    )
-                ),
+                (new Command("problems", "List what needs attention. Exits with 1 if the list may be incomplete."), ListProblemsAsync),
                 (
                     new Command("figures", "Print rates, sizes or lag over time, as CSV.") { Topic, Group, Mirror, Tier, Range },
                     FiguresAsync
@@ -69,6 +65,14 @@ internal static class InspectionCommands
                 ListAsync(call, ZNodeApi.Watchers(call.Value(path)), each => [$"{each.Session} {each.Address} {each.Kind}"])
             ),
         ];
+
+    // An entry without a kind counts the problems that are not shown.
+    private static Task<int> ListProblemsAsync(Invocation call) =>
+        call.ShowAsync(
+            ClusterApi.Overview(),
+            overview => overview.Problems.Select(problem => problem.Describe()).DefaultIfEmpty("All is well."),
+            overview => !overview.Problems.Any(problem => problem.Kind is null or "silo-silent" or "groups-unread")
+        );
 
     private static async Task<int> FiguresAsync(Invocation call)
     {

@@ -6,7 +6,10 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>The quorum as the HTTP API describes it.</summary>
 internal sealed record QuorumView(QuorumSummary Summary)
 {
-    public bool HasVoterDown => Voters.Any(voter => !voter.IsAlive || voter.IsDiskFailing);
+    /// <summary>The brokers that have not responded. The quorum counts one that has failed as alive for a few more seconds.</summary>
+    public IReadOnlyCollection<int> Silent { get; init; } = [];
+
+    public bool HasVoterDown => Voters.Any(voter => StateOf(voter) is not "");
 
     private IEnumerable<QuorumMemberSummary> Voters => Summary.Members.Where(member => member.IsVoter);
 
@@ -20,17 +23,18 @@ internal sealed record QuorumView(QuorumSummary Summary)
 
     public override string ToString()
     {
-        int spare = Voters.Count(voter => voter is { IsAlive: true, IsDiskFailing: false }) - (Voters.Count() / 2) - 1;
+        int spare = Voters.Count(voter => StateOf(voter) is "") - (Voters.Count() / 2) - 1;
         string observers = NamesOf(Summary.Members.Except(Voters));
         return $"Voters: {NamesOf(Voters)}; {(spare > 0 ? $"{spare}" : "no")} more may fail."
             + (observers.Length > 0 ? $" Observers: {observers}." : "");
     }
 
-    private static string StateOf(QuorumMemberSummary member) =>
+    private string StateOf(QuorumMemberSummary member) =>
         !member.IsAlive ? " (down)"
         : member.IsDiskFailing ? " (disk failing)"
+        : Silent.Contains(member.BrokerId) ? " (not responding)"
         : "";
 
-    private static string NamesOf(IEnumerable<QuorumMemberSummary> members) =>
+    private string NamesOf(IEnumerable<QuorumMemberSummary> members) =>
         string.Join(", ", members.Select(member => $"{member.BrokerId}{(member.IsLeader ? " (leader)" : "")}{StateOf(member)}"));
 }

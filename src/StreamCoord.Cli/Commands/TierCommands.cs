@@ -24,7 +24,10 @@ internal static class TierCommands
             "Records in a bucket or directory.",
             [
                 (
-                    new Command("status", "Show the local and remote bytes. For one topic, also why bytes are still local.") { Topic },
+                    new Command("status", "Show the local and remote bytes, and for a topic why some are local. Exits with 1 on a problem.")
+                    {
+                        Topic,
+                    },
                     StatusAsync
                 ),
                 (
@@ -54,9 +57,12 @@ internal static class TierCommands
     {
         if (call.Value(Topic) is not { } topic)
         {
-            return Print(call, await call.SendAsync(TierApi.Status()));
+            TierSummary tier = await call.SendAsync(TierApi.Status());
+            Print(call, tier);
+            return tier.Problems.Count == 0 ? ExitCodes.Done : ExitCodes.Refused;
         }
-        IReadOnlyList<TierPartitionDetail> all = (await call.SendAsync(TierApi.Partitions(topic))).Items;
+        Page<TierPartitionDetail> page = await call.SendAsync(TierApi.Partitions(topic));
+        IReadOnlyList<TierPartitionDetail> all = page.Items;
         var columns = new Columns("PARTITION", "START", "LOCAL START", "REMOTE END", "LOCAL", "REMOTE", "TO UPLOAD", "WHY LOCAL");
         foreach (TierPartitionDetail each in all)
         {
@@ -71,16 +77,11 @@ internal static class TierCommands
                 each.Reason
             );
         }
-        call.Print(
-            all,
-            all.Count == 0
-                ? () => call.Out.WriteLine($"Topic '{topic}' is not tiered, or has no leaders yet.")
-                : () => columns.WriteTo(call.Out)
-        );
-        return ExitCodes.Done;
+        call.Print(all, page.Total == 0 ? () => call.Out.WriteLine($"Topic '{topic}' is not tiered.") : () => columns.WriteTo(call.Out));
+        return all.Count < page.Total ? throw CliException.Partial("partitions") : ExitCodes.Done;
     }
 
-    private static int Print(Invocation call, TierSummary tier)
+    private static void Print(Invocation call, TierSummary tier)
     {
         var columns = new Columns("TOPIC", "PARTITIONS", "LOCAL", "REMOTE", "TO UPLOAD");
         tier.Topics.ToList()
@@ -109,7 +110,6 @@ internal static class TierCommands
             columns.WriteTo(call.Out);
             tier.Problems.ToList().ForEach(call.Out.WriteLine);
         });
-        return ExitCodes.Done;
     }
 
     private static async Task<int> VerifyAsync(Invocation call)
@@ -181,6 +181,7 @@ internal static class TierCommands
             $"The {(call.Value(Missing) ? "missing" : "existing")} scheduled backups "
                 + "will lose the records that retention or compaction removes."
         );
-        return Print(call, await call.SendAsync(call.Value(Missing) ? TierApi.ReleaseMissingBackups() : TierApi.ReleaseBackups()));
+        Print(call, await call.SendAsync(call.Value(Missing) ? TierApi.ReleaseMissingBackups() : TierApi.ReleaseBackups()));
+        return ExitCodes.Done;
     }
 }

@@ -23,6 +23,11 @@ internal static class Format
 
     public static string Duration(double? seconds) => seconds is { } known ? Amounts.Duration(known) : Unknown;
 
+    public static string State(BrokerSummary broker) =>
+        !broker.IsAlive ? "Down"
+        : broker.IsSilent ? "Not responding"
+        : "Running";
+
     /// <summary>A lag in records. Where a member has committed nothing, it may have read any part of the partition.</summary>
     public static string Lag(ILag lag) =>
         !HasLag(lag) ? Unknown

@@ -134,7 +134,9 @@ internal static class TierRoutes
 
     private static async Task<Page<TierPartitionDetail>> DescribeAsync(HttpContext context)
     {
-        TieredPartition[] all = await ListAsync(context, await FindTopicAsync(context));
+        TopicDescription topic = await FindTopicAsync(context);
+        TieredPartition[] all = await ListAsync(context, topic);
+        // The total includes the partitions whose leaders have not reported.
         return new(
             [
                 .. all.Select(each => new TierPartitionDetail(
@@ -148,7 +150,7 @@ internal static class TierRoutes
                     each.Reason
                 )),
             ],
-            all.Length
+            TierConfigs.IsEnabled(topic.Configs) ? topic.Partitions.Count : 0
         );
     }
 

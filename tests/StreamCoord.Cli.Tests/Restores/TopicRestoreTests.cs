@@ -153,7 +153,7 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
         await WatchedTool.InterruptAsync(Site.Server.HttpAddress, Restore);
 
         Assert.Equal(2, (await Site.Partition(Copy).Describe()).HighWatermark.Value);
-        await Poll.ForAsync(() => Site.RunAsync("problems"), problems => problems.Contains(Copy, StringComparison.Ordinal));
+        await Poll.ForAsync(() => Site.TryAsync("problems"), problems => problems.Out.Contains(Copy, StringComparison.Ordinal));
         Assert.Contains("being restored", await Site.RefusalOfAsync($"produce {Copy}", "early\n"));
         await Site.RefusalOfAsync($"topics alter {Copy} --delete-config streamcoord.mirror");
         string newer = Files.Combine("streamcoord-ours-000002-20200102T000000Z.tar");

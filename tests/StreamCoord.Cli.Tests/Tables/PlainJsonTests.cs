@@ -30,7 +30,7 @@ public sealed class PlainJsonTests
         Assert.Matches("from +string", await site.RunAsync("tables create clicks"));
         await site.RunAsync("produce clicks", """{"from":"search"}""");
         Assert.Contains(" search", await site.RunAsync("tables rows clicks"));
-        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("do not fit their columns"));
+        await Poll.ForAsync(() => site.TryAsync("problems"), list => list.Out.Contains("do not fit their columns"));
     }
 
     [Fact]
@@ -72,7 +72,10 @@ public sealed class PlainJsonTests
         await site.LoadAsync("notes");
 
         Assert.Matches("(?s)Columns: note, note_v2.*note +placeholder +1", await site.RunAsync("tables describe notes"));
-        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("REPLICA IDENTITY") && list.Contains("a new type"));
+        await Poll.ForAsync(
+            () => site.TryAsync("problems"),
+            list => list.Out.Contains("REPLICA IDENTITY") && list.Out.Contains("a new type")
+        );
     }
 
     [Fact, RunsIn(TestTier.Soak)]

@@ -44,7 +44,7 @@ public sealed class TableLifeTests : IDisposable
         await site.RunAsync("topics alter orders -c streamcoord.table=append");
         await site.WriteAsync("orders", "c");
         Assert.Equal("0:a 2:c", await site.QueryAsync("orders"));
-        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("Offsets 1 to 1 of partition 0 were deleted"));
+        await Poll.ForAsync(() => site.TryAsync("problems"), list => list.Out.Contains("Offsets 1 to 1 of partition 0 were deleted"));
 
         await site.RunAsync("tables delete orders --yes");
         Assert.Equal("2:c", await site.QueryAsync("orders"));
@@ -128,7 +128,7 @@ public sealed class TableLifeTests : IDisposable
 
         await using Site restored = await TableSite.StartAsync(_files.Combine("restored"), ("Tier:Location", Tier), QuickDeletion);
 
-        await Poll.ForAsync(() => restored.RunAsync("problems"), list => list.Contains("'orders' cannot be copied"));
+        await Poll.ForAsync(() => restored.TryAsync("problems"), list => list.Out.Contains("'orders' cannot be copied"));
         Assert.Contains("1 table(s) are still being copied", (await restored.TryAsync("tier status")).Out);
         Directory.Move(_files.Combine("away"), Path.Combine(original, "tables"));
         await Poll.ForAsync(() => restored.TryAsync("tier status"), status => !status.Out.Contains("being copied"));
@@ -170,7 +170,7 @@ public sealed class TableLifeTests : IDisposable
             TestContext.Current.CancellationToken
         );
         Assert.Equal(HttpStatusCode.ServiceUnavailable, refused.StatusCode);
-        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("The table of topic 'orders' cannot be written"));
+        await Poll.ForAsync(() => site.TryAsync("problems"), list => list.Out.Contains("The table of topic 'orders' cannot be written"));
         await site.Partition("orders").Maintain();
         Assert.Equal("0:a 1:b 2:c", await site.ReadAsync("orders"));
 
@@ -220,7 +220,7 @@ public sealed class TableLifeTests : IDisposable
         File.WriteAllBytes(_files.Combine("damaged"), content);
         File.Move(_files.Combine("damaged"), file, overwrite: true);
 
-        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("tables verify orders"));
+        await Poll.ForAsync(() => site.TryAsync("problems"), list => list.Out.Contains("tables verify orders"));
     }
 
     [Fact]

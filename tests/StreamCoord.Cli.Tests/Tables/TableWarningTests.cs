@@ -47,11 +47,11 @@ public sealed class TableWarningTests
             await site.Server.Client.Topics.SetPartitionCountAsync("empty", 3, Stop);
             await site.Server.Client.Topics.SetPartitionCountAsync("prices", 3, Stop);
 
-            await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("'prices' has grown from 1 to 3"));
-            Assert.DoesNotContain("'empty'", await site.RunAsync("problems"));
+            await Poll.ForAsync(() => site.TryAsync("problems"), list => list.Out.Contains("'prices' has grown from 1 to 3"));
+            Assert.DoesNotContain("'empty'", (await site.TryAsync("problems")).Out);
         }
         await using Site restarted = await TableSite.StartAsync(data.Path);
-        await Poll.ForAsync(() => restarted.RunAsync("problems"), list => list.Contains("'prices' has grown from 1 to 3"));
+        await Poll.ForAsync(() => restarted.TryAsync("problems"), list => list.Out.Contains("'prices' has grown from 1 to 3"));
     }
 
     [Fact]
@@ -68,7 +68,7 @@ public sealed class TableWarningTests
             await site.LoadAsync("users");
         }
 
-        await Poll.ForAsync(() => site.RunAsync("problems"), list => list.Contains("Its keys have the schemas 1, 2."));
+        await Poll.ForAsync(() => site.TryAsync("problems"), list => list.Out.Contains("Its keys have the schemas 1, 2."));
     }
 
     private static async Task<string> DeclineAsync(Site site, string line)

@@ -50,7 +50,7 @@ public sealed class BucketTierTests
         using IConsumer<Ignore, string> consumer = new ConsumerBuilder<Ignore, string>(config).SetLogHandler((_, _) => { }).Build();
         consumer.Assign([new TopicPartitionOffset("cold", 0, 0), new TopicPartitionOffset("hot", 0, 0)]);
         Assert.Equal("local", await NextAsync());
-        await Poll.ForAsync(() => site.RunAsync("tier status cold"), status => status.Contains("Could not"));
+        await Poll.ForAsync(() => site.TryAsync("tier status cold"), status => status.Out.Contains("Could not"));
         Assert.Equal("b\n", await site.RunAsync("consume cold --partition 0 --offset 1 -n 1"));
 
         Enumerable.Range(0, 6).ToList().ForEach(i => link.Faults.Enqueue((100_000, Stalls: i % 2 == 0)));

@@ -42,7 +42,7 @@ public sealed class EncryptionTests : IDisposable
             await using Site site = await StartAsync(keys, isScheduled: true);
             await site.WriteAsync("orders", "later");
             await Poll.ForAsync(() => site.TryAsync("problems"), found => found.Out.Contains($"lacks the key {id}"));
-            await Poll.ForAsync(() => site.RunAsync("tier status orders"), status => status.Contains($"lacks the key {id}"));
+            await Poll.ForAsync(() => site.TryAsync("tier status orders"), status => status.Out.Contains($"lacks the key {id}"));
             string verify = $"backups verify {Tier}{(keys is "" ? "" : $" --key-file {keys}")}";
             foreach (
                 string line in (string[])
@@ -182,7 +182,7 @@ public sealed class EncryptionTests : IDisposable
 
         await using Site restored = await TieredSite.StartAsync(Location, _files.Combine("new"), settings);
 
-        await Poll.ForAsync(() => restored.RunAsync("tier status"), status => !status.Contains("being copied"));
+        await Poll.ForAsync(() => restored.TryAsync("tier status"), status => !status.Out.Contains("being copied"));
         Assert.All([await restored.ReadAsync("orders"), await restored.QueryAsync("orders")], read => Assert.Equal($"0:{Secret}", read));
         Assert.Contains("Not encrypted: 0.", await restored.RunAsync($"backups keys {Location} --config {config}"));
     }

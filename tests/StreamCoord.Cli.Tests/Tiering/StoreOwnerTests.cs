@@ -27,14 +27,17 @@ public sealed class StoreOwnerTests : IDisposable
         await using Site copy = await StartAsync("copy");
         await copy.RunAsync("topics delete doomed --yes");
         await copy.WriteAsync("kept", "copy");
-        await Poll.ForAsync(() => copy.RunAsync("tier status kept"), status => status.Contains("storage branch-off"));
+        await Poll.ForAsync(() => copy.TryAsync("tier status kept"), status => status.Out.Contains("storage branch-off"));
         Assert.Contains("another cluster", await copy.RefusalOfAsync("tier unexplained --delete --yes"));
         Assert.Equal("0:k 1:copy", await copy.ReadAsync("kept"));
         Assert.Equal("No other cluster has a claim. Nothing was changed.\n", await original.RunAsync("storage take-over --yes"));
 
         Assert.Contains("continues in the folder", await copy.RunAsync("storage branch-off"));
         await TieredSite.AwaitLocalStartAsync(copy, "kept", 2);
-        await Poll.ForAsync(() => copy.RunAsync("tier status"), status => !status.Contains("Node 1") && !status.Contains("being copied"));
+        await Poll.ForAsync(
+            () => copy.TryAsync("tier status"),
+            status => !status.Out.Contains("Node 1") && !status.Out.Contains("being copied")
+        );
         Assert.Empty(objects.Except(ListObjects()));
         Assert.Equal(("0:d", "0:n"), (await original.ReadAsync("doomed"), await original.ReadAsync("newer")));
 
@@ -52,7 +55,7 @@ public sealed class StoreOwnerTests : IDisposable
         await using (Site copy = await StartAsync("copy"))
         {
             await copy.RunAsync("topics delete doomed --yes");
-            await Poll.ForAsync(() => copy.RunAsync("problems"), problems => problems.Contains("storage take-over"));
+            await Poll.ForAsync(() => copy.TryAsync("problems"), problems => problems.Out.Contains("storage take-over"));
         }
         Directory.Move(_files.Combine("original"), _files.Combine("renamed"));
 
@@ -259,10 +262,10 @@ public sealed class StoreOwnerTests : IDisposable
         await using Site site = await StartAsync("original");
         await site.WriteAsync("kept", "later");
 
-        await Poll.ForAsync(() => site.RunAsync("tier status kept"), status => status.Contains("it is an older copy"));
+        await Poll.ForAsync(() => site.TryAsync("tier status kept"), status => status.Out.Contains("it is an older copy"));
         Assert.Equal(objects, ListObjects());
         Assert.Contains("now owns the folder", await site.RunAsync("storage take-over --yes"));
-        Assert.DoesNotContain("older copy", await site.RunAsync("tier status"));
+        Assert.DoesNotContain("older copy", (await site.TryAsync("tier status")).Out);
         await TieredSite.AwaitLocalStartAsync(site, "kept", 2);
         Directory.Move(Tier, _files.Combine("unmounted"));
         Assert.DoesNotContain("discard-damaged", await site.RefusalOfAsync("tier verify kept"));
@@ -284,7 +287,7 @@ public sealed class StoreOwnerTests : IDisposable
         Directory.Move(Backups, _files.Combine("unmounted"));
         await using (Site site = await StartAsync("original", backsUp: true))
         {
-            await Poll.ForAsync(() => site.RunAsync("tier status"), status => status.Contains("release-backups --missing"));
+            await Poll.ForAsync(() => site.TryAsync("tier status"), status => status.Out.Contains("release-backups --missing"));
             Assert.Matches("(?s)(?=.*release-backups --missing).*no longer has the earlier backups", await ProblemsOfAsync(site));
             await Poll.UntilAsync(() => ListObjects("*").Any(file => file.Contains("trash")));
             Assert.Contains("is intact", (await VerifyAsync(_files.Combine("unmounted"))).Done().Out);

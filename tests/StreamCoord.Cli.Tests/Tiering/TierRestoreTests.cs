@@ -26,7 +26,7 @@ public sealed class TierRestoreTests
         await using (Site site = await TieredSite.StartAsync(tier, files.Combine("lost"), new() { ["Backup:Schedule"] = "@yearly" }))
         {
             await Poll.UntilAsync(() => Directory.GetFiles(tier, "*.tar").Length == 1);
-            Assert.Contains("kept for 1 backup", await site.RunAsync("tier status"));
+            Assert.Contains("kept for 1 backup", (await site.TryAsync("tier status")).Out);
             await site.RunAsync("topics delete orders --yes");
             await Poll.UntilAsync(() => Directory.Exists(Path.Combine(original, "trash")));
         }
@@ -44,7 +44,7 @@ public sealed class TierRestoreTests
         await using (Site restored = await TieredSite.StartAsync(tier, files.Combine("new"), new() { ["Cluster:ClusterId"] = clusterId }))
         {
             // The copying needs no client, and is reported from the first moment.
-            await Poll.ForAsync(() => restored.RunAsync("tier status"), status => !status.Contains("being copied"));
+            await Poll.ForAsync(() => restored.TryAsync("tier status"), status => !status.Out.Contains("being copied"));
             await restored.WriteAsync("orders", "a-duplicate", producerId: 7);
             Assert.Single(Directory.GetFiles(original, "*.batches", SearchOption.AllDirectories));
             Directory.Delete(original, recursive: true);

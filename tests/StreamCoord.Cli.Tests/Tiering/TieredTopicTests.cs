@@ -44,7 +44,7 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
             }
         );
         Assert.Equal("apple", (await consumer.ReadAsync(Stop).FirstAsync(Stop)).ValueText);
-        Assert.Matches(@"read +1 +0 B +3\d\d B +0 B", await Site.RunAsync("tier status"));
+        Assert.Matches(@"read +1 +0 B +3\d\d B +0 B", (await Site.TryAsync("tier status")).Out);
         Assert.Contains("Intact: 2 objects", await Site.RunAsync("tier verify read"));
     }
 
@@ -57,7 +57,7 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
         ToolResult verified = await Site.TryAsync("tier verify");
         Assert.Equal((ExitCodes.Damaged, true), (verified.Code, verified.Out.Contains($"{Path.GetFileName(file)}' is damaged")));
         Assert.Equal(ErrorCode.KafkaStorageError, (await Site.Partition("damaged").Fetch(new(Offset.Zero, 1, 0))).Error);
-        Assert.Contains(Path.GetFileName(file), await Site.RunAsync("tier status"));
+        Assert.Contains(Path.GetFileName(file), (await Site.TryAsync("tier status")).Out);
 
         await Site.RunAsync("topics delete damaged --yes");
         await Poll.UntilAsync(() => !File.Exists(file));
@@ -82,10 +82,10 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
         await File.WriteAllBytesAsync(Directory.GetFiles(folder).Single(), [1], Stop);
         Assert.Contains("discard-damaged", (await Site.TryAsync("tier verify mended")).Out);
         Assert.Equal(ExitCodes.Damaged, (await Site.TryAsync("topics verify mended")).Code);
-        Assert.Contains("no disk has its records", await Site.RunAsync("tier status mended"));
+        Assert.Contains("no disk has its records", (await Site.TryAsync("tier status mended")).Out);
         Assert.Contains("or add --yes.", await Site.RefusalOfAsync("tier discard-damaged mended"));
         Assert.Contains("given up", await Site.RunAsync("tier discard-damaged mended --yes"));
-        Assert.DoesNotContain("no disk has its records", await Site.RunAsync("tier status mended"));
+        Assert.DoesNotContain("no disk has its records", (await Site.TryAsync("tier status mended")).Out);
         await Site.WriteAsync("mended", "c");
         Assert.Equal("2:c", await Site.ReadAsync("mended"));
     }

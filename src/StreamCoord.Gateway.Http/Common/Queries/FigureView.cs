@@ -141,6 +141,7 @@ internal sealed class FigureView(HttpContext context, ClusterSnapshot snapshot, 
             )
             {
                 Version = health?.Version,
+                IsSilent = IsAlive(node) && (snapshot.Silent.Contains(node) || !snapshot.Nodes.ContainsKey(node)),
             };
         }
     }

@@ -88,6 +88,11 @@ internal sealed class StopCheck(
         {
             yield return $"Brokers {one} and {other} reach each other only through this one. Repair the network between them first.";
         }
+        // It may have failed a moment ago.
+        foreach (ClusterProblem problem in listed.Where(each => each.Kind == ClusterProblems.Silent && each.Subject != $"{broker}"))
+        {
+            yield return $"{problem.Message} Wait until its state is known.";
+        }
         foreach (ClusterProblem problem in listed.Where(each => each.Kind == StartupRecovery.Recovering && each.Subject != $"{broker}"))
         {
             yield return $"{problem.Message} Wait until it is ready.";

@@ -16,9 +16,15 @@ internal sealed class SharedSnapshot(Func<Task<(ClusterSnapshot Snapshot, bool I
     // After this, a request gets the expired snapshot, so that neither a large survey nor a silent node delays a page.
     private static readonly TimeSpan RefreshPatience = TimeSpan.FromMilliseconds(30);
 
-    // Guards _shared.
+    // A page that refreshes itself stays within this. An older snapshot could show a silo as healthy that has long failed.
+    private static readonly TimeSpan OverdueMax = TimeSpan.FromSeconds(2);
+
+    // Guards the fields below.
     private readonly Lock _lock = new();
     private Shared? _shared;
+
+    // The snapshot that _shared replaces, if only its age is the reason.
+    private Shared? _previous;
 
     public async Task<ClusterSnapshot> ReadAsync()
     {
@@ -35,7 +41,7 @@ internal sealed class SharedSnapshot(Func<Task<(ClusterSnapshot Snapshot, bool I
     {
         lock (_lock)
         {
-            _shared = null;
+            (_shared, _previous) = (null, null);
         }
     }
 
@@ -44,7 +50,7 @@ internal sealed class SharedSnapshot(Func<Task<(ClusterSnapshot Snapshot, bool I
     {
         lock (_lock)
         {
-            _shared = _shared is null || IsExpired(_shared) ? null : _shared;
+            (_shared, _previous) = _shared is null || IsExpired(_shared) ? (null, null) : (_shared, _previous);
         }
     }
 
@@ -55,14 +61,15 @@ internal sealed class SharedSnapshot(Func<Task<(ClusterSnapshot Snapshot, bool I
             if (_shared is null || IsExpired(_shared))
             {
                 var shared = new Shared(images.Current, time.GetTimestamp());
-                shared.Previous =
+                _previous =
                     _shared is { Snapshot.IsCompletedSuccessfully: true } && ReferenceEquals(_shared.Topics, shared.Topics)
-                        ? _shared.Snapshot
+                        ? _shared
                         : null;
                 shared.Snapshot = Task.Run(() => TakeAsync(shared));
                 _shared = shared;
             }
-            return (_shared.Snapshot!, _shared.Previous);
+            _previous = _previous is { } last && time.GetElapsedTime(last.BegunAt) < last.Lifetime + OverdueMax ? last : null;
+            return (_shared.Snapshot!, _previous?.Snapshot);
         }
     }
 
@@ -81,9 +88,6 @@ internal sealed class SharedSnapshot(Func<Task<(ClusterSnapshot Snapshot, bool I
     private sealed record Shared(TopicImage Topics, long BegunAt)
     {
         public Task<ClusterSnapshot>? Snapshot { get; set; }
-
-        /// <summary>The snapshot that this one replaces, if only its age is the reason.</summary>
-        public Task<ClusterSnapshot>? Previous { get; set; }
 
         /// <summary>Set before the snapshot completes; zero if it fails.</summary>
         public TimeSpan Lifetime { get; set; }

@@ -26,7 +26,7 @@ internal sealed class ClusterProblems(
     private const int RoundsAfterScrape = 30;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2.5);
-    private static readonly ProblemKind Silent = new("silo-silent", SubjectKinds.Broker, "Its problems and figures are missing here.");
+    private static readonly ProblemKind Unread = new("groups-unread", SubjectKinds.Cluster, "Their problems and figures are missing here.");
     private static readonly ProblemKind Older = new("silo-older", SubjectKinds.Broker, "A silo of an older version reports this.");
 
     // Measures only the topics that groups read, so that it opens no other log.
@@ -38,6 +38,8 @@ internal sealed class ClusterProblems(
     private Meter? _meter;
     private volatile IReadOnlyList<ClusterProblem>? _surveyed;
     private volatile int _roundsLeft;
+
+    public static ProblemKind Silent { get; } = new("silo-silent", SubjectKinds.Broker, "Its problems and figures are missing here.");
 
     public IReadOnlyList<ClusterProblem> ListOwn()
     {
@@ -67,6 +69,7 @@ internal sealed class ClusterProblems(
             .. snapshot.Nodes.Where(node => node.Key != survey.Self).SelectMany(node => ReportOf(node.Key, node.Value)),
             .. from node in snapshot.Silent
             select Silent.Of(node, $"Broker {node} does not report its figures. It may be down or overloaded.", "cluster status"),
+            .. Unread.OfEach("", [snapshot.AreGroupsIncomplete ? "Some groups have no coordinator that reports." : null], "cluster status"),
             .. sources.SelectMany(source => source.FindProblems(snapshot)),
         ]);
 

@@ -1,0 +1,70 @@
+namespace StreamCoord.Cli.Tests;
+
+/// <summary>A command that sums up a state does not succeed if it does not know a part of it.</summary>
+public sealed class UnknownStateTests
+{
+    private readonly Dictionary<string, string> _answers = new()
+    {
+        ["/v3/clusters"] = """{"data":[{"cluster_id":"c"}]}""",
+        ["/v3/clusters/c/brokers"] = """{"data":[{"broker_id":1,"host":"a"},{"broker_id":2,"host":"b"},{"broker_id":3,"host":"c"}]}""",
+        ["/topics"] = """["t"]""",
+        ["/topics/t"] = """
+            {"partitions":[{"partition":0,"leader":1,"replicas":[{"broker":1,"in_sync":true},{"broker":2,"in_sync":true}]}]}
+            """,
+        ["/v1/quorum"] = """
+            {"members":[{"broker_id":1,"is_voter":true,"is_alive":true},{"broker_id":2,"is_voter":true,"is_alive":true},
+            {"broker_id":3,"is_voter":true,"is_alive":true}]}
+            """,
+        ["/v1/overview"] = """{"problems":[]}""",
+    };
+
+    [Fact]
+    public async Task Status_DoesNotCountOnABrokerThatHasJustFailed()
+    {
+        Assert.Contains("1 more may fail", (await RunAsync("cluster status")).Done().Out, StringComparison.Ordinal);
+        _answers["/v1/brokers?limit=1000"] = """{"items":[{"id":1,"is_alive":true,"is_silent":true}],"total":1}""";
+
+        ToolResult status = await RunAsync("cluster status");
+
+        Assert.Equal(ExitCodes.Refused, status.Code);
+        Assert.EndsWith("0 under-replicated, 1 unknown", status.Lines[0], StringComparison.Ordinal);
+        Assert.Equal(
+            ["Voters: 1 (not responding), 2, 3; no more may fail.", "Broker 1 does not respond.", "unknown: t-0"],
+            status.Lines[^3..]
+        );
+    }
+
+    [Theory]
+    [InlineData("problems", "null", ExitCodes.Refused)]
+    [InlineData("problems", "\"silo-silent\"", ExitCodes.Refused)]
+    [InlineData("problems", "\"groups-unread\"", ExitCodes.Refused)]
+    [InlineData("problems", "\"disk-filling\"", ExitCodes.Done)]
+    [InlineData("cluster status", "null", ExitCodes.Refused)]
+    [InlineData("cluster status", "\"store-unreachable\"", ExitCodes.Refused)]
+    [InlineData("cluster status", "\"disk-filling\"", ExitCodes.Done)]
+    public async Task AProblem_DecidesTheExitCode_ByItsKind(string command, string kind, int code)
+    {
+        _answers["/v1/overview"] = $$"""{"problems":[{"subject":{"kind":"cluster","name":""},"message":"m","kind":{{kind}}}]}""";
+
+        Assert.Equal(code, (await RunAsync(command)).Code);
+    }
+
+    [Fact]
+    public async Task TierStatus_FailsWithoutTheReportOfALeader()
+    {
+        _answers["/v1/tier"] = """{"location":"l","topics":[],"problems":["Node 2: It did not respond."]}""";
+        _answers["/v1/topics/t/tier"] = """{"items":[],"total":1}""";
+
+        ToolResult[] results = [await RunAsync("tier status"), await RunAsync("tier status t")];
+
+        Assert.All(results, result => Assert.Equal(ExitCodes.Refused, result.Code));
+        Assert.Contains("did not respond", results[0].Out, StringComparison.Ordinal);
+        Assert.Contains("Some partitions could not be read", results[1].Error, StringComparison.Ordinal);
+    }
+
+    private async Task<ToolResult> RunAsync(string command)
+    {
+        await using var gateway = new FakeGateway(_answers);
+        return await Tool.RunAsync([.. command.Split(' '), "--url", gateway.Url]);
+    }
+}
