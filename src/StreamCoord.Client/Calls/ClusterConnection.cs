@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Authentication;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.Extensions.DependencyInjection;
@@ -33,7 +34,7 @@ internal sealed class ClusterConnection : IHostedLifecycleService, IAsyncDisposa
     /// <summary>Creates the connection without opening it.</summary>
     public ClusterConnection(StreamCoordClientOptions options, TimeProvider time, ILoggerFactory logging)
     {
-        var gateways = new GatewayNames(options.Gateways, GatewayRefresh);
+        var gateways = new GatewayNames(options.Gateways, GatewayRefresh, Dns.GetHostAddressesAsync);
         _logins = options.Security is { } security ? new GatewayLogins(security, time, gateways.NameOf) : null;
         string clusterId = string.IsNullOrEmpty(options.ClusterId) ? ClusterIdDiscovery.Unknown : options.ClusterId;
         (_options, _outage) = (options, new(string.Join(", ", options.Gateways), time, logging.CreateLogger<StreamCoordClient>()));

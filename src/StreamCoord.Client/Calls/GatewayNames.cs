@@ -10,8 +10,15 @@ namespace StreamCoord.Client.Calls;
 /// Provides the gateway list to the Orleans client. Host names are resolved on every refresh, because addresses can change. A name with
 /// several addresses represents several silos. Safe for concurrent use.
 /// </summary>
-internal sealed class GatewayNames(IReadOnlyList<string> gateways, TimeSpan refresh) : IGatewayListProvider
+/// <remarks>Orleans closes its connection to a gateway that leaves the list. So a name keeps its addresses when a lookup fails.</remarks>
+internal sealed class GatewayNames(IReadOnlyList<string> gateways, TimeSpan refresh, Func<string, Task<IPAddress[]>> lookUp)
+    : IGatewayListProvider
 {
+    /// <summary>A name that this many lookups in a row report as unknown belongs to a silo that was removed.</summary>
+    public const int DenialsMax = 15;
+
+    // By gateway: the result of its last successful lookup, and how often its name has been reported as unknown since.
+    private readonly ConcurrentDictionary<string, (IPEndPoint[] Endpoints, int Denials)> _resolved = new();
     private readonly ConcurrentDictionary<IPEndPoint, string> _names = new();
     private readonly ConcurrentDictionary<Uri, bool> _avoided = new();
     private volatile List<Uri> _known = [];
@@ -50,7 +57,7 @@ internal sealed class GatewayNames(IReadOnlyList<string> gateways, TimeSpan refr
         {
             try
             {
-                found.AddRange((await ResolveAsync(gateway).ConfigureAwait(false)).Select(endpoint => endpoint.ToGatewayUri()));
+                _resolved[gateway] = (await ResolveAsync(gateway).ConfigureAwait(false), 0);
             }
             catch (SocketException failure)
             {
@@ -58,6 +65,17 @@ internal sealed class GatewayNames(IReadOnlyList<string> gateways, TimeSpan refr
                     (int)failure.SocketErrorCode,
                     $"The name of the gateway {gateway} cannot be resolved: {failure.Message}"
                 );
+                if (
+                    failure.SocketErrorCode is SocketError.HostNotFound or SocketError.NoData
+                    && _resolved.TryGetValue(gateway, out var last)
+                )
+                {
+                    _resolved[gateway] = (last.Endpoints, last.Denials + 1);
+                }
+            }
+            if (_resolved.TryGetValue(gateway, out var kept) && kept.Denials < DenialsMax)
+            {
+                found.AddRange(kept.Endpoints.Select(endpoint => endpoint.ToGatewayUri()));
             }
         }
         if (found.Count > 0)
@@ -68,17 +86,14 @@ internal sealed class GatewayNames(IReadOnlyList<string> gateways, TimeSpan refr
         return known.FindAll(gateway => !_avoided.ContainsKey(gateway)) is [_, ..] usable ? usable : known;
     }
 
-    private async Task<IEnumerable<IPEndPoint>> ResolveAsync(string gateway)
+    private async Task<IPEndPoint[]> ResolveAsync(string gateway)
     {
         TrySplit(gateway, out string host, out int port);
         if (IPAddress.TryParse(host, out IPAddress? address))
         {
             return [new IPEndPoint(address, port)];
         }
-        IPEndPoint[] endpoints =
-        [
-            .. (await Dns.GetHostAddressesAsync(host).ConfigureAwait(false)).Select(one => new IPEndPoint(one, port)),
-        ];
+        IPEndPoint[] endpoints = [.. (await lookUp(host).ConfigureAwait(false)).Select(one => new IPEndPoint(one, port))];
         foreach (IPEndPoint endpoint in endpoints)
         {
             _names[endpoint] = host;
