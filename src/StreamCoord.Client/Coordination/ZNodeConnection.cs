@@ -21,6 +21,9 @@ internal sealed class ZNodeConnection : IDisposable
     // Completes when all events received so far are dispatched. Written only by Deliver.
     private Task _dispatched = Task.CompletedTask;
 
+    // See ConnectionZxid. Written once, and accessed with Volatile.
+    private long _begunZxid;
+
     public ZNodeConnection(ZNodeConnections all, Guid id, WatchTable watches)
     {
         (_all, Id, _watches) = (all, id, watches);
@@ -98,7 +101,12 @@ internal sealed class ZNodeConnection : IDisposable
     private async Task<ZNodeReply> AnswerAsync(Func<IZNodeClientGrain, Task<ZNodeReply>> call)
     {
         CallContext.RemoveAppEntries();
+        ConnectionZxid.Name(Volatile.Read(ref _begunZxid));
         ZNodeReply reply = await call(_grain).ConfigureAwait(false);
+        if (reply.Session is not null)
+        {
+            Interlocked.CompareExchange(ref _begunZxid, reply.Zxid.Value, 0);
+        }
         await Volatile.Read(ref _dispatched).ConfigureAwait(false);
         return reply;
     }

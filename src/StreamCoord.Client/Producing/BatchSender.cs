@@ -319,10 +319,10 @@ internal sealed class BatchSender(TopicPartition partition, TopicId topicId, Sen
     }
 
     // Other retriable errors may come from a silo that forwarded the batch and got no response, or from a leader that wrote it.
+    // While replicas are missing, another copy of the call may reach a leader that has them.
     private static bool IsNothingWritten(ErrorCode error) =>
         error
-            is ErrorCode.NotEnoughReplicas
-                or ErrorCode.ConcurrentTransactions
+            is ErrorCode.ConcurrentTransactions
                 or ErrorCode.CoordinatorLoadInProgress
                 or ErrorCode.CoordinatorNotAvailable
                 or ErrorCode.NotCoordinator;

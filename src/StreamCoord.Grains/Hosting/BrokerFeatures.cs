@@ -64,6 +64,7 @@ internal static class BrokerFeatures
     {
         IClusterStore store = setup.Get<IClusterStore>();
         new NodeBuilder(services, configuration).AddTopicServices(store, setup.OptionsOf<TopicOptions>()).AddBrokers().AddEvents();
+        services.AddSingleton<IIncomingGrainCallFilter, CallCopies>();
         foreach (IFeature feature in All)
         {
             feature.AddServices(services, setup);

@@ -27,6 +27,7 @@ internal static class EmbeddedHosting
         services.AddSingleton<IGrainPropertiesProvider, HostMark>();
         services.AddSingleton<IConfigureGrainTypeComponents>(provider => provider.GetRequiredService<NodeGrains>());
         services.AddSingleton<IPlacementStrategyResolver>(provider => provider.GetRequiredService<NodeGrains>());
+        services.AddSingleton<IIncomingGrainCallFilter, CallCopies>();
         silo.AddGrainService<NodeClaimService>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
         EmptyGrainDirectory.AddTo(services);

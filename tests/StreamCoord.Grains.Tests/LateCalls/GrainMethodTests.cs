@@ -16,7 +16,7 @@ public sealed class GrainMethodTests
             "IPartitionGrain.WriteMarker INodeDeletionsGrain.WriteMarker INodeDeletionsGrain.WriteDeferredMarker",
         ["A leader's epoch fences it."] = "IReplicaService",
         ["It names the zxid of the mirror's state."] = "IMirrorTaskGrain",
-        ["It belongs to a connection, which its sender ends if the response is missing."] = "IZNodeClientGrain",
+        ["Its sender ends the connection if the response is missing, and the connection's silo refuses a copy."] = "IZNodeClientGrain",
         ["It names the id of a topic, a backup or a copy."] =
             "IDeadLetterGrain ISharePartitionGrain.Change ILedRestoreGrain IBackupNodeGrain.KeepMaintenanceAway INodeTierReplicasGrain "
             + "IBackupNeedsGrain IBackupUploadGrain ITreeCopyGrain.Copy",

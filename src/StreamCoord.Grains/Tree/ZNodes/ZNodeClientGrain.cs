@@ -26,6 +26,11 @@ internal sealed class ZNodeClientGrain(
 
     private ClientLine? _line;
 
+    // When the line opened or resumed its session; zero before.
+    private Zxid _begun;
+
+    private ClientLine? MeantLine => ConnectionZxid.IsMeant(_begun) ? _line : null;
+
     /// <inheritdoc/>
     public override async Task OnDeactivateAsync(DeactivationReason reason, CancellationToken cancellationToken) =>
         await EndAsync("The connection has ended.");
@@ -66,7 +71,7 @@ internal sealed class ZNodeClientGrain(
         {
             return Task.FromResult(ZNodeReply.Refused(error, $"The credentials are wrong, or there is no scheme '{scheme}'."));
         }
-        if (_line is not { } line)
+        if (MeantLine is not { } line)
         {
             return Task.FromResult(NotConnected());
         }
@@ -101,7 +106,7 @@ internal sealed class ZNodeClientGrain(
     /// <inheritdoc/>
     public async Task<ZNodeReply> Ping()
     {
-        if (_line is not { } line)
+        if (MeantLine is not { } line)
         {
             return NotConnected();
         }
@@ -118,7 +123,7 @@ internal sealed class ZNodeClientGrain(
     /// <inheritdoc/>
     public async Task<WatchHistory?> ReadHistory(string path, WatchKinds kinds, Zxid after, int skipCount)
     {
-        if (_line is not { } line)
+        if (MeantLine is not { } line)
         {
             return null;
         }
@@ -162,17 +167,17 @@ internal sealed class ZNodeClientGrain(
     {
         await EndAsync("The client has reconnected.");
         DelayDeactivation(Timeout.InfiniteTimeSpan);
-        _line = new ClientLine(coordination, caller.Through(Origin.Grains), deliver);
+        (_line, _begun) = (new ClientLine(coordination, caller.Through(Origin.Grains), deliver), Zxid.Zero);
     }
 
     private Task<ZNodeReply> RunAsync(Action<ICoordinationConnection, long> request) =>
-        _line is { } line ? line.RunAsync(request) : Task.FromResult(NotConnected());
+        MeantLine is { } line ? line.RunAsync(request) : Task.FromResult(NotConnected());
 
     private static ZNodeReply NotConnected() => ZNodeReply.Refused(ZNodeError.ConnectionLoss, "There is no connection: connect first.");
 
     private async Task<ZNodeReply> BeginSessionAsync(Func<ClientLine, Task<ZNodeReply>> begin)
     {
-        if (_line is not { } line)
+        if (MeantLine is not { } line)
         {
             return NotConnected();
         }
@@ -183,7 +188,7 @@ internal sealed class ZNodeClientGrain(
         ZNodeReply reply = await begin(line);
         if (reply.Session is { } session)
         {
-            line.Caller = line.Caller.In(session);
+            (line.Caller, _begun) = (line.Caller.In(session), reply.Zxid);
         }
         return reply;
     }

@@ -1,5 +1,6 @@
 using Orleans.Serialization.Invocation;
 using StreamCoord.Grains.Embedding;
+using StreamCoord.Grains.Hosting;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 
@@ -27,14 +28,7 @@ internal sealed class AnonymousCallGuard(AppGrains grains, IServiceProvider silo
     /// <summary>
     /// Checks a call if its sender is an app. Silos without TLS share no secret, so this relies on the sender that the message names.
     /// </summary>
-    public Task Invoke(IIncomingGrainCallContext context) =>
-        // A silo's code outside grains calls as a client too, under this name.
-        context.SourceId
-            is { } sender
-        && sender.Type.IsClient()
-        && !sender.Key.AsSpan().StartsWith("hosted-"u8)
-            ? CheckAsync(context)
-            : context.Invoke();
+    public Task Invoke(IIncomingGrainCallContext context) => CallCopies.IsFromApp(context) ? CheckAsync(context) : context.Invoke();
 
     /// <summary>Checks a call that is known to come from an app.</summary>
     public Task CheckAsync(IIncomingGrainCallContext context)

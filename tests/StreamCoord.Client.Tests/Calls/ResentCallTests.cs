@@ -1,0 +1,77 @@
+using System.Net;
+using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.Hosting;
+using Orleans.Configuration;
+using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.TestSupport;
+using StreamCoord.ZNodes;
+
+namespace StreamCoord.Client.Tests.Calls;
+
+/// <summary>An app's connection breaks during a call, so that Orleans itself sends the call again.</summary>
+public sealed class ResentCallTests(OutsideFixture outside)
+{
+    private const string Marker = "sent-twice";
+
+    private readonly BrokenConnection _connection = new(Marker);
+
+    private static CancellationToken Stop => TestContext.Current.CancellationToken;
+
+    [Fact]
+    public async Task OneCreate_MakesOneZNode()
+    {
+        string parent = $"/{outside.NewName()}";
+        await using ZNodeSession witness = await outside.Client.OpenSessionAsync(cancellationToken: Stop);
+        await witness.EnsurePathAsync(parent, Stop);
+        using IHost app = await StartAppAsync();
+        await using ZNodeSession session = await ClientOf(app).OpenSessionAsync(new() { TimeoutMs = 40_000 }, Stop);
+
+        Task creation = session.CreateAsync($"{parent}/{Marker}", mode: CreateMode.PersistentSequential, cancellationToken: Stop);
+        await Poll.UntilAsync(async () => await witness.GetChildrenAsync(parent, cancellationToken: Stop) is [_]);
+        _connection.Break();
+        Exception? failure = await Record.ExceptionAsync(() => creation);
+
+        Assert.Single(await session.GetChildrenAsync(parent, cancellationToken: Stop));
+        Assert.Equal(ZNodeError.ConnectionLoss, Assert.IsType<ZNodeException>(failure).Error);
+        Assert.Contains("arrived twice", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task OneSendWithoutIdempotence_StoresOneRecord()
+    {
+        var partition = new TopicPartition(await outside.CreateTopicAsync(), 0);
+        using IHost app = await StartAppAsync();
+        await using Producer producer = ClientOf(app).CreateProducer(new() { IsIdempotent = false });
+
+        Task send = producer.ProduceAsync(partition.Topic, OutgoingRecord.Of(null, Marker), Stop).AsTask();
+        await Poll.UntilAsync(async () => await CountAsync() == 1);
+        _connection.Break();
+        Exception? failure = await Record.ExceptionAsync(() => send);
+
+        Assert.Equal(1, await CountAsync());
+        Assert.True(Assert.IsType<DeliveryFailedException>(failure).MayBeWritten);
+        Assert.Contains("arrived twice", failure.Message, StringComparison.Ordinal);
+
+        async Task<long> CountAsync() => (await outside.Client.Topics.DescribeAsync(partition, Stop)).LogEndOffset.Value;
+    }
+
+    // A ping that timed out would end the call before its copy does.
+    private static StreamCoordClient ClientOf(IHost app) =>
+        new(app.Services.GetRequiredService<IGrainFactory>(), new() { AttemptTimeoutMs = 30_000 });
+
+    private async Task<IHost> StartAppAsync()
+    {
+        IPEndPoint gateway = IPEndPoint.Parse(await ClientHost.GatewayAsync(outside.DataDirectory));
+        string clusterId = await ClientHost.ClusterIdAsync(outside.Silo);
+        HostApplicationBuilder builder = Host.CreateEmptyApplicationBuilder(null);
+        builder.UseOrleansClient(client =>
+            client
+                .UseStaticClustering(gateway)
+                .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (clusterId, "streamcoord"))
+                .Configure<ClientConnectionOptions>(connections => connections.ConfigureConnection(each => each.Use(_connection.Wrap)))
+        );
+        IHost app = builder.Build();
+        await app.StartAsync(Stop);
+        return app;
+    }
+}
