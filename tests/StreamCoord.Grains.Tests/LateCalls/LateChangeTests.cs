@@ -1,5 +1,8 @@
+using System.Collections.Concurrent;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Backups;
+using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Events;
 using StreamCoord.Grains.Mirrors;
@@ -320,14 +323,7 @@ public sealed class LateChangeTests
     [Fact]
     public async Task ACommandForAMirror_IsRefused_AfterAnother()
     {
-        await using TreeSilo silo = await GroupSilo.StartAsync(builder =>
-        {
-            new SchemaStoreFeature().AddServices(builder.AddShares().AddEvents().Services, new BrokerSetup());
-            new MirrorsFeature().AddServices(
-                builder.Services,
-                new BrokerSetup(new KerberosInitiatorFactory((_, _) => throw new NotSupportedException()))
-            );
-        });
+        await using TreeSilo silo = await StartWithMirrorsAsync();
         IMirrorGrain mirror = silo.Grains.GetGrain<IMirrorGrain>("m");
         (Func<Task<MirrorReply>> late, Func<Task<MirrorReply>> first) = (await PrepareAsync(), await PrepareAsync());
 
@@ -345,6 +341,64 @@ public sealed class LateChangeTests
                     )
                 );
     }
+
+    [Fact]
+    public async Task LateOrdersOfAMirror_AreIgnored()
+    {
+        await using TreeSilo silo = await StartWithMirrorsAsync();
+        TopicReply created = await silo.Grains.EnsureTopicAsync(
+            "t",
+            id: null,
+            partitionCount: 1,
+            new ConfigChange(TopicConfigs.Mirror, "m")
+        );
+        await silo.Grains.GetGrain<IPartitionGrain>(Partition.ToString()).Describe();
+        IMirrorTaskGrain task = silo.Grains.GetGrain<IMirrorTaskGrain>(KeyOf(silo, "m"));
+
+        Assert.Equal(MirrorStep.Copying, Assert.Single((await FollowAsync(MirrorStep.Copying, zxid: 5)).Partitions).Step);
+        Assert.Empty((await FollowAsync(MirrorStep.Stopped, zxid: 4)).Partitions);
+        Assert.Equal(MirrorStep.Stopped, Assert.Single((await FollowAsync(MirrorStep.Stopped, zxid: 6)).Partitions).Step);
+
+        Task<MirrorReport> FollowAsync(MirrorStep step, long zxid) =>
+            task.Follow(new(Source: null, 0, [new("t", created.Topic!.TopicId, Guid.Empty, step, 0, [new(null, 0)])], zxid));
+    }
+
+    [Fact]
+    public async Task EachAttemptOfABackup_HasItsOwnId()
+    {
+        ConcurrentQueue<Guid> held = [];
+        await using TreeSilo silo = await GroupSilo.StartAsync(builder => builder.AddIncomingGrainCallFilter(LoseFirstResponseAsync));
+
+        BackupReply reply = await silo.Services.GetRequiredService<IBackups>().BeginAsync();
+
+        Assert.True(reply.Error == ErrorCode.None, reply.Message);
+        await reply.Backup!.DisposeAsync();
+        Assert.InRange(held.Count, 2, 3);
+        Assert.Distinct(held);
+
+        async Task LoseFirstResponseAsync(IIncomingGrainCallContext call)
+        {
+            await call.Invoke();
+            if (call.MethodName == nameof(IBackupNodeGrain.Hold))
+            {
+                held.Enqueue((Guid)call.Request.GetArgument(0)!);
+                if (held.Count == 1)
+                {
+                    throw new SiloUnavailableException();
+                }
+            }
+        }
+    }
+
+    private static Task<TreeSilo> StartWithMirrorsAsync() =>
+        GroupSilo.StartAsync(builder =>
+        {
+            new SchemaStoreFeature().AddServices(builder.AddShares().AddEvents().Services, new BrokerSetup());
+            new MirrorsFeature().AddServices(
+                builder.Services,
+                new BrokerSetup(new KerberosInitiatorFactory((_, _) => throw new NotSupportedException()))
+            );
+        });
 
     private static OffsetToCommit[] At(long offset) => [new(Partition, new Offset(offset), LeaderEpoch.Unknown, null)];
 
