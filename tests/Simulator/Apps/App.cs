@@ -9,7 +9,7 @@ namespace StreamCoord.Simulator.Apps;
 
 /// <summary>
 /// One run of a program with the real C# client. As in Orleans, the calls of a grain pass through one silo while that is a member, and a
-/// call that has timed out may still run.
+/// call that has timed out may still run. A call that is sent twice takes any gateway the second time.
 /// </summary>
 #pragma warning disable CA1001 // The logger factory holds only memory.
 internal sealed class App : IGrainReferenceRuntime
@@ -21,10 +21,12 @@ internal sealed class App : IGrainReferenceRuntime
     private readonly TaskCompletionSource _ended = new();
     private IConnectionsObserver? _observer;
     private double _pausedUntilMs = double.MinValue;
+    private long _lastCall;
 
     public App(Cluster cluster)
     {
         (_cluster, _world, Process) = (cluster, cluster.World, new SimulatedProcess(cluster.World, cluster.Outside.Machine));
+        _lastCall = _world.Random.NextInt64();
         Process.Ended += _ended.SetResult;
         Logging = new LoggerFactory([Process]);
         Client = new StreamCoordClient(GrainFactory.Create(this), options: null, Logging, Process, server: null, _world.NewGuid);
@@ -44,6 +46,9 @@ internal sealed class App : IGrainReferenceRuntime
 
     /// <summary>True during a pause, and until the timers that it has held back have run.</summary>
     public bool WasJustPaused => _world.NowMs < _pausedUntilMs + 10;
+
+    public static bool IsJoin(IInvokable request) =>
+        request.GetInterfaceType() == typeof(IZNodeClientGrain) && request.GetMethodName() == nameof(IZNodeClientGrain.Join);
 
     public Task DelayAsync(double ms, CancellationToken stop = default) => Task.Delay(TimeSpan.FromMilliseconds(ms), Process, stop);
 
@@ -85,41 +90,55 @@ internal sealed class App : IGrainReferenceRuntime
             await DelayAsync(_world.Between(1, 100));
             return GrainCalls.Unavailable("No gateway accepts connections.");
         }
-        KeyValuePair<string, object>[] context = [.. RequestContext.Entries];
-        IInvokable sent = Transmit(request, gateway);
-        // Later than the client's attempt timeout, so that it has tried again by then.
-        double lateMs = _world.Chance(_cluster.Network.LateCallPercent) ? _world.Between(5_000, 9_000) : 0;
-        return await _cluster.Network.CallAsync(Process, gateway.Process, Cluster.CallTimeoutMs, async () =>
+        (long id, AppCopies copies) = (++_lastCall, _cluster.Echoes.OfApps);
+        KeyValuePair<string, object>[] context = copies.ContextOf(request, id);
+        if (copies.Draw(request) is not { } plan)
         {
-            await Task.Delay(TimeSpan.FromMilliseconds(lateMs), gateway.Process);
-            RequestContext.Clear();
-            Array.ForEach(context, entry => RequestContext.Set(entry.Key, entry.Value));
-            Response response = await gateway.Calls.CallAsync(target, sent);
-            return response.Exception is null ? GrainClasses.Transmit(response) : response;
-        });
-    }
-
-    private BrokerSilo? FindGateway(GrainId target)
-    {
-        if (_gateways.GetValueOrDefault(target) is { } known && IsOpen(known))
-        {
-            return known;
+            // Later than the client's attempt timeout, so that it has tried again by then.
+            return await SendAsync(gateway, _world.Chance(_cluster.Network.LateCallPercent) ? _world.Between(5_000, 9_000) : 0);
         }
-        BrokerSilo[] open = [.. _cluster.Machines.Select(machine => machine.Silo).OfType<BrokerSilo>().Where(IsOpen)];
-        return open is [] ? null : _gateways[target] = _world.Pick(open);
+        _world.Trace($"an app sends {target}.{request.GetMethodName()} twice: {plan}");
+        (Task<Response> first, Task<Response> second) = (
+            SendAsync(gateway, plan.FirstLateMs),
+            SendAsync(_world.Pick(ListGateways()), plan.SecondLateMs)
+        );
+        (plan.LosesFirstResponse ? first : second).Ignore();
+        return await (plan.LosesFirstResponse ? second : first);
 
-        bool IsOpen(BrokerSilo silo) => silo is { IsListening: true, Process.IsAlive: true } && !_cluster.Members.IsDead(silo);
+        Task<Response> SendAsync(BrokerSilo through, double lateMs)
+        {
+            IInvokable sent = Transmit(request, through);
+            return _cluster.Network.CallAsync(Process, through.Process, Cluster.CallTimeoutMs, async () =>
+            {
+                await Task.Delay(TimeSpan.FromMilliseconds(lateMs), through.Process);
+                RequestContext.Clear();
+                Array.ForEach(context, entry => RequestContext.Set(entry.Key, entry.Value));
+                Response response = await through.Calls.CallAsync(target, sent, id);
+                return response.Exception is null ? GrainClasses.Transmit(response) : response;
+            });
+        }
     }
+
+    private BrokerSilo? FindGateway(GrainId target) =>
+        _gateways.GetValueOrDefault(target) is { } known && IsOpen(known) ? known
+        : ListGateways() is [_, ..] open ? _gateways[target] = _world.Pick(open)
+        : null;
+
+    private BrokerSilo[] ListGateways() => [.. _cluster.Machines.Select(machine => machine.Silo).OfType<BrokerSilo>().Where(IsOpen)];
+
+    private bool IsOpen(BrokerSilo silo) => silo is { IsListening: true, Process.IsAlive: true } && !_cluster.Members.IsDead(silo);
 
     // A connection's grain is placed on its gateway, so that silo sends its events.
     private IInvokable Transmit(IInvokable request, BrokerSilo gateway)
     {
-        if (request.GetMethodName() != nameof(IZNodeClientGrain.Join))
+        if (!IsJoin(request))
         {
             return GrainClasses.Transmit(request);
         }
-        request.SetArgument(1, ReferTo(((IAddressable)request.GetArgument(1)!).GetGrainId().Key, new Events(this, gateway)));
-        return request;
+        var join = (IInvokable)Activator.CreateInstance(request.GetType())!;
+        join.SetArgument(0, request.GetArgument(0)!);
+        join.SetArgument(1, ReferTo(((IAddressable)request.GetArgument(1)!).GetGrainId().Key, new Events(this, gateway)));
+        return join;
     }
 
     private sealed class Events(App app, BrokerSilo from) : IGrainReferenceRuntime

@@ -8,7 +8,7 @@ namespace StreamCoord.Simulator.GrainRuntime;
 
 /// <summary>
 /// Chooses grain calls that arrive twice more after their response: soon, and when their target may have been created again. A caller's
-/// retries can cause the same, but far more rarely.
+/// retries can cause the same, but far more rarely. Unlike <see cref="AppCopies"/>, an echo is a new message.
 /// </summary>
 internal sealed class Echoes(World world)
 {
@@ -18,11 +18,20 @@ internal sealed class Echoes(World world)
     private readonly SortedDictionary<string, int> _counts = new(StringComparer.Ordinal);
     private double? _sinceMs;
 
-    public IEnumerable<(string Name, int Count)> Activity => _counts.Select(each => ($"echoes of {each.Key}", each.Value));
+    public AppCopies OfApps { get; } = new(world);
 
-    public void Start() => _sinceMs = world.NowMs;
+    public IEnumerable<(string Name, int Count)> Activity =>
+        _counts.Select(each => ($"echoes of {each.Key}", each.Value)).Concat(OfApps.Activity);
 
-    public void End() => _sinceMs = null;
+    /// <summary>Whether a request context is that of a call which registers a ticket or a sender.</summary>
+    public static bool IsRegistration(IEnumerable<KeyValuePair<string, object>> context) =>
+        context.Any(entry =>
+            entry is { Key: ChangeTickets.IsNewKey, Value: true } or { Key: CommitOrder.NumberKey, Value: CommitOrder.Registration }
+        );
+
+    public void Start() => (_sinceMs, OfApps.IsOn) = (world.NowMs, true);
+
+    public void End() => (_sinceMs, OfApps.IsOn) = (null, false);
 
     /// <summary>Returns a copy of a call that is about to be sent, or null if it gets no echo.</summary>
     public GrainCall? Copy(GrainCall call)
@@ -38,7 +47,7 @@ internal sealed class Echoes(World world)
             return null;
         }
         _counts[name] = count + 1;
-        return call with { Request = GrainClasses.Transmit(call.Request), Respond = (_, _) => { } };
+        return call with { Request = GrainClasses.Transmit(call.Request), Respond = (_, _) => { }, AppCall = null };
     }
 
     public double[] DrawDelaysMs() => [world.Between(0, world.Pick(5, 300)), world.Between(0, world.Pick(1_000, 4_000, 15_000))];
@@ -49,9 +58,8 @@ internal sealed class Echoes(World world)
         && GrainMethods.MayChange(method)
         && method.DeclaringType != typeof(IZNodeClientGrain)
         && !method.Name.EndsWith("Marker", StringComparison.Ordinal)
-        && !call.Context.Any(entry =>
-            entry is { Key: ChangeTickets.IsNewKey, Value: true } or { Key: CommitOrder.NumberKey, Value: CommitOrder.Registration }
-        )
+        && !IsRegistration(call.Context)
+        && !call.Context.Any(entry => entry.Key == AppCopies.UnfencedKey)
         && !IsUnfencedInKafka(method);
 
     // A late InitProducerId fences its producer, and a late heartbeat gives up the partitions that its member has got since.

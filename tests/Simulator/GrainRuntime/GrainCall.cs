@@ -11,4 +11,7 @@ internal sealed record GrainCall(GrainId Target, IInvokable Request, Action<Simu
 {
     /// <summary>The caller's request context.</summary>
     public KeyValuePair<string, object>[] Context { get; } = [.. RequestContext.Entries];
+
+    /// <summary>The id of Orleans' message if it comes from an app, and otherwise null.</summary>
+    public long? AppCall { get; init; }
 }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using Orleans.CodeGeneration;
 using Orleans.Runtime.Placement;
 using Orleans.Serialization.Invocation;
+using StreamCoord.Simulator.Apps;
 
 namespace StreamCoord.Simulator.GrainRuntime;
 
@@ -57,7 +58,7 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
         }
     }
 
-    public async Task<Response> CallAsync(GrainId target, IInvokable request)
+    public async Task<Response> CallAsync(GrainId target, IInvokable request, long? appCall = null)
     {
         var reply = new TaskCompletionSource<Response>(TaskCreationOptions.RunContinuationsAsynchronously);
         using ITimer timeout = silo.Process.CreateTimer(
@@ -66,7 +67,7 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
             request.GetDefaultResponseTimeout() ?? TimeSpan.FromMilliseconds(Cluster.CallTimeoutMs),
             Timeout.InfiniteTimeSpan
         );
-        var call = new GrainCall(target, request, Respond);
+        var call = new GrainCall(target, request, Respond) { AppCall = appCall };
         GrainCall? echo = silo.Cluster.Echoes.Copy(call);
         SimulatedSilo to = Send(call);
         _pending.Add((to, reply));
@@ -112,7 +113,8 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
             return silo;
         }
         SimulatedSilo to = silo.Cluster.Find(placed.Result);
-        GrainCall sent = to == silo ? call : call with { Request = GrainClasses.Transmit(call.Request) };
+        // The reference to an app's observer cannot be serialized here.
+        GrainCall sent = to == silo || App.IsJoin(call.Request) ? call : call with { Request = GrainClasses.Transmit(call.Request) };
         (World world, double latePercent) = (silo.Cluster.World, silo.Cluster.Network.LateCallPercent);
         if (to != silo && latePercent > 0 && world.Chance(latePercent))
         {

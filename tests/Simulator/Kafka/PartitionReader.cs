@@ -11,6 +11,9 @@ internal sealed class PartitionReader(KafkaClient client, Route.Leader partition
 
     public List<long> Values { get; } = [];
 
+    /// <summary>The leader epoch in which each of the values was written.</summary>
+    public List<LeaderEpoch> Epochs { get; } = [];
+
     /// <summary>Reads up to the high watermark, and so waits for every open transaction.</summary>
     public async Task<List<long>> ReadAllAsync()
     {
@@ -64,6 +67,7 @@ internal sealed class PartitionReader(KafkaClient client, Route.Leader partition
                 while (records.MoveNext(out RecordSlice record))
                 {
                     Values.Add(BitConverter.ToInt64(record.Value!.Value.Span));
+                    Epochs.Add(header.LeaderEpoch);
                 }
             }
             _position = header.NextOffset.Value;

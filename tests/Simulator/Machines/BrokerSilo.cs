@@ -2,6 +2,7 @@ using Cronos;
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
+using Orleans.Serialization.Invocation;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka;
 using StreamCoord.Gateway.Kafka.Connections;
@@ -100,6 +101,13 @@ internal sealed class BrokerSilo : SimulatedSilo
     public bool IsListening { get; private set; }
 
     private BackupManifest? Restored => Machine.Number == 1 ? Cluster.Setup.Restored : null;
+
+    private CallCopies Copies => field ??= Services.GetServices<IIncomingGrainCallFilter>().OfType<CallCopies>().Single();
+
+    public override ValueTask<Response> InvokeAsync(GrainCall call) =>
+        call.Request.GetTarget() is { } grain && Copies.TryAdmit(grain, call.AppCall) && !Cluster.Echoes.OfApps.ExceedsLimits(this, grain)
+            ? call.Request.Invoke()
+            : new(Response.FromException(new OrleansException(CallCopies.Refusal)));
 
     protected override async Task StartServicesAsync()
     {

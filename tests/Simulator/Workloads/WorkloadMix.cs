@@ -98,12 +98,16 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             [new GroupAdministrator(cluster)],
             [new PrivateTree(cluster)],
             [new UnawaitedSender(cluster)],
+            [new OneTimeCaller(cluster)],
+            [new KeyCreator(cluster)],
             [new Leader(cluster, "first-leader", leaders), new Leader(cluster, "second-leader", leaders)],
         ];
         return
         [
             .. all.Where(each =>
-                    cluster.World.Chance(focus == Focus.Echoes && each is [TopicAdministrator or GroupAdministrator] ? EchoedPercent : 35)
+                    cluster.World.Chance(
+                        focus == Focus.Echoes && each is [TopicAdministrator or GroupAdministrator or OneTimeCaller] ? EchoedPercent : 35
+                    )
                 )
                 .DefaultIfEmpty(all[0])
                 .SelectMany(each => each),
