@@ -13,6 +13,13 @@ public sealed class DeployFilesTests
     private const string StatefulSet = "deploy/kubernetes/statefulset.yaml";
 
     [Fact]
+    public void TheSystemdUnit_StartsAfterNetworkMounts() =>
+        Assert.Matches(
+            @"(?m)^After=.*\bremote-fs\.target\b",
+            File.ReadAllText(RepositoryFiles.PathOf("deploy/systemd/streamcoord.service"))
+        );
+
+    [Fact]
     public void Compose_StartsThreeSilosOfOneCluster()
     {
         YamlFile compose = YamlFile.Read(Compose)[0];
