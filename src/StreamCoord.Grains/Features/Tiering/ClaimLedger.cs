@@ -45,7 +45,7 @@ internal sealed class ClaimLedger(
     public async Task<bool> TryWriteAsync(Claims claims)
     {
         byte[] data = JsonSerializer.SerializeToUtf8Bytes(
-            new Content(claims.NewestByRun, claims.Stored, birth.OfCluster),
+            new Content(claims.NewestByRun, claims.Stored, birth.OfCluster, claims.Replacing.IsEmpty ? null : claims.Replacing),
             JsonSerializerOptions.Web
         );
         WriteOperation write =
@@ -68,8 +68,18 @@ internal sealed class ClaimLedger(
         Content stored = JsonSerializer.Deserialize<Content>(data.Span, JsonSerializerOptions.Web)!;
         // A copy that starts first knows all of the original's claims, but did not make them.
         bool isCopy = isForeign || ((stored.Birth, birth.Time) is ({ } recorded, { } own) && recorded != own);
-        return (new Claims(stat.Version + 1, isCopy ? Claims.None.NewestByRun : stored.Runs) { Stored = stored.Tier }, stored.Birth);
+        var claims = new Claims(stat.Version + 1, isCopy ? Claims.None.NewestByRun : stored.Runs)
+        {
+            Stored = stored.Tier,
+            Replacing = stored.Replacing ?? Claims.None.Replacing,
+        };
+        return (claims, stored.Birth);
     }
 
-    private sealed record Content(ImmutableDictionary<string, int> Runs, StoredClaim? Tier, DateTimeOffset? Birth);
+    private sealed record Content(
+        ImmutableDictionary<string, int> Runs,
+        StoredClaim? Tier,
+        DateTimeOffset? Birth,
+        ImmutableDictionary<string, int>? Replacing
+    );
 }

@@ -31,6 +31,8 @@ internal sealed class ObjectHolds(IObjectStore store, TimeProvider time)
             .Where(each => each.Key.StartsWith(prefix, StringComparison.Ordinal))
             .ToDictionaryAsync(each => each.Key, each => _seenAt.GetValueOrDefault(each.Key, time.GetTimestamp()), null, stop);
         HashSet<long> held = [];
+        // An immutable store refuses every deletion, and has more holds after each restore.
+        bool isRefused = false;
         foreach ((string key, long seenAt) in listed)
         {
             if (!long.TryParse(key[prefix.Length..].Split('-')[0], NumberStyles.None, CultureInfo.InvariantCulture, out long number))
@@ -41,9 +43,11 @@ internal sealed class ObjectHolds(IObjectStore store, TimeProvider time)
             {
                 held.Add(number);
             }
-            else
+            else if (!isRefused)
             {
-                await store.DeleteAsync(key, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                Task deleting = store.DeleteAsync(key, stop);
+                await deleting.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                isRefused = !deleting.IsCompletedSuccessfully;
             }
         }
         return held;

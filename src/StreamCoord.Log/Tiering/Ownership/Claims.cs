@@ -6,7 +6,7 @@ namespace StreamCoord.Log.Tiering;
 /// The claims that a cluster has made on its stores. A copy of the cluster lacks the later ones, and so knows that they are not its own.
 /// Immutable.
 /// </summary>
-/// <param name="Version">The number of writes so far, from which a new claim takes its number.</param>
+/// <param name="Version">The number of writes so far. A new claim has at least the next number.</param>
 /// <param name="NewestByRun">For each recent run of a silo, the number of its newest claim.</param>
 public sealed record Claims(int Version, ImmutableDictionary<string, int> NewestByRun)
 {
@@ -18,13 +18,31 @@ public sealed record Claims(int Version, ImmutableDictionary<string, int> Newest
     /// <summary>The newest claim that the tier has stored. A tier that lacks it is an older copy.</summary>
     public StoredClaim? Stored { get; init; }
 
+    /// <summary>For each folder that has refused to delete older claims, the number of a stored claim that replaces them.</summary>
+    public ImmutableDictionary<string, int> Replacing { get; init; } = ImmutableDictionary<string, int>.Empty;
+
     internal bool Contains(string run, int number) => number <= NewestByRun.GetValueOrDefault(run);
 
-    internal Claims Add(string run) =>
+    // The number is above all that the folder has, also those of a cluster that was ahead of this one.
+    internal Claims Add(string run, int listedMax)
+    {
+        int[] used = [Version, listedMax, Stored?.Number ?? 0, .. NewestByRun.Values, .. Replacing.Values];
+        return this with
+        {
+            Version = Version + 1,
+            NewestByRun = NewestByRun
+                .SetItem(run, used.Max() + 1)
+                .OrderByDescending(each => each.Value)
+                .Take(RunsMax)
+                .ToImmutableDictionary(),
+        };
+    }
+
+    internal Claims NoteReplacing(string folder, int number) =>
         this with
         {
             Version = Version + 1,
-            NewestByRun = NewestByRun.SetItem(run, Version + 1).OrderByDescending(each => each.Value).Take(RunsMax).ToImmutableDictionary(),
+            Replacing = Replacing.SetItem(folder, Math.Max(number, Replacing.GetValueOrDefault(folder))),
         };
 
     internal int FindStored(string folder) => Stored?.Folder == folder ? Stored.Number : 0;

@@ -6,7 +6,8 @@ namespace StreamCoord.Log.Tiering;
 
 /// <summary>
 /// Gives a part of a store one owner at a time, without conditional writes (ADR 0041). A cluster owns it while a folder of claims holds
-/// only its own. Thread-safe. Calls throw <see cref="StoreOwnedException"/>, or another <see cref="IOException"/> if the owner is unknown.
+/// only its own, and those that it has replaced. Thread-safe. Calls throw <see cref="StoreOwnedException"/>, or another
+/// <see cref="IOException"/> if the owner is unknown.
 /// </summary>
 /// <param name="store">The store.</param>
 /// <param name="ledger">The claims of this cluster.</param>
@@ -16,6 +17,9 @@ namespace StreamCoord.Log.Tiering;
 public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProvider time, string subject, string holder)
 {
     private const int HolderBytesMax = 512;
+
+    // An immutable store refuses every deletion, and has more claims after each renewal.
+    private const int RefusalsMax = 3;
     private const string Restriction = "This cluster reads there, but writes and deletes nothing.";
     private const string Choice =
         $"{Restriction} If it replaces the other cluster, stop that and run 'streamcoord storage take-over'. To keep both, run "
@@ -91,13 +95,14 @@ public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProv
             throw Refuse(folder, doubt);
         }
         // Recorded before it is written, so that no silo of this cluster takes it for another's.
-        int number = await RecordAsync(claims => claims.Add(_run));
+        Claims recorded = await RecordAsync(claims => claims.Add(_run, before.Max(claim => (int?)claim.Number) ?? 0));
+        int number = recorded.NewestByRun[_run];
         string key = $"{folder}{number:D10}-{_run}";
         List<Listed> after;
         try
         {
             bool isWritten = await TryPutAsync(key, mayFail: mode == Mode.Delete && before.Count > 0);
-            after = isWritten ? await ListAsync(folder) : [];
+            after = isWritten ? await ListAsync(folder, recorded) : [];
             await (mode == Mode.TakeOver ? Task.CompletedTask : RefuseForeignAsync(folder, after));
             // Another silo of this cluster may have replaced the claim already.
             if (isWritten && !after.Exists(claim => claim.IsOwn && claim.Number >= number))
@@ -112,14 +117,31 @@ public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProv
             throw;
         }
         await (RefusesOlderStore && after.Count > 0 ? RecordAsync(claims => claims.NoteStored(folder, number)) : Task.CompletedTask);
-        foreach (Listed old in after.Where(claim => !claim.IsOwn || claim.Number < number))
-        {
-            await store
-                .DeleteAsync(old.Key, CancellationToken.None)
-                .ConfigureAwait(old.IsOwn ? ConfigureAwaitOptions.SuppressThrowing : ConfigureAwaitOptions.None);
-        }
+        await ReplaceAsync(folder, after, number);
         _conflict = null;
         return before.Count > 0;
+    }
+
+    // A claim that another cluster has made meanwhile must go. Of the others, a store that keeps them for a time frees the oldest first.
+    private async Task ReplaceAsync(string folder, List<Listed> listed, int number)
+    {
+        int refusals = 0;
+        foreach (
+            Listed old in listed
+                .Where(claim => !claim.IsOwn || claim.Number < number)
+                .OrderBy(claim => (claim.Number < number, claim.Number))
+        )
+        {
+            try
+            {
+                await (refusals < RefusalsMax ? store.DeleteAsync(old.Key, CancellationToken.None) : Task.CompletedTask);
+            }
+            catch (IOException) when (old.Number < number)
+            {
+                refusals++;
+            }
+        }
+        await (refusals > 0 ? RecordAsync(claims => claims.NoteReplacing(folder, number)) : Task.CompletedTask);
     }
 
     private async Task<bool> TryPutAsync(string key, bool mayFail)
@@ -135,14 +157,14 @@ public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProv
         }
     }
 
-    private async Task<int> RecordAsync(Func<Claims, Claims> change)
+    private async Task<Claims> RecordAsync(Func<Claims, Claims> change)
     {
         while (true)
         {
             Claims next = change(await ledger.ReadAsync());
             if (await ledger.TryWriteAsync(next))
             {
-                return next.Version;
+                return next;
             }
         }
     }
@@ -150,8 +172,9 @@ public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProv
     // The stored claim is looked up before the listing, which must then show it or a newer one.
     private async Task<(List<Listed> Claims, string? Doubt)> InspectAsync(string folder)
     {
-        int stored = RefusesOlderStore ? (await ledger.ReadAsync()).FindStored(folder) : 0;
-        List<Listed> claims = await ListAsync(folder);
+        Claims earlier = await ledger.ReadAsync();
+        int stored = RefusesOlderStore ? earlier.FindStored(folder) : 0;
+        List<Listed> claims = await ListAsync(folder, earlier);
         string? doubt =
             stored > 0 && !claims.Exists(claim => claim.Number >= stored)
                 ? $"{subject} lacks what the cluster wrote last, so it is an older copy, or is not mounted. {Restriction} Check the "
@@ -163,7 +186,7 @@ public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProv
     }
 
     // The ledger is read after the listing, so it has every listed claim of this cluster.
-    private async Task<List<Listed>> ListAsync(string folder)
+    private async Task<List<Listed>> ListAsync(string folder, Claims earlier)
     {
         List<(string Key, long SizeBytes)> objects = await store.ListFolderAsync(folder, CancellationToken.None).ToListAsync();
         Claims own = await ledger.ReadAsync();
@@ -179,7 +202,11 @@ public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProv
                 claims.Add(new Listed(key, number, own.Contains(run, number), (int)Math.Min(sizeBytes, HolderBytesMax)));
             }
         }
-        return claims;
+        // If the replacing claim is gone without a newer one of this cluster, another cluster has deleted it.
+        int replacing = earlier.Replacing.GetValueOrDefault(folder);
+        return claims.Exists(claim => claim.IsOwn && claim.Number >= replacing)
+            ? claims.ConvertAll(claim => claim with { IsOwn = claim.IsOwn || claim.Number < replacing })
+            : claims;
     }
 
     private async Task RefuseForeignAsync(string folder, List<Listed> claims)
