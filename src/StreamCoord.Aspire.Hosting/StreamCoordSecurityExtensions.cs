@@ -24,7 +24,8 @@ public static class StreamCoordSecurityExtensions
     {
         IDistributedApplicationBuilder app = builder.ApplicationBuilder;
         string directory = Path.GetFullPath(secrets, app.AppHostDirectory);
-        if (Files.FirstOrDefault(name => !File.Exists(Path.Combine(directory, name))) is { } missing)
+        // The attributes of a missing file are -1. Any other error is thrown.
+        if (Files.FirstOrDefault(name => (int)new FileInfo(Path.Combine(directory, name)).Attributes == -1) is { } missing)
         {
             throw new FileNotFoundException($"'{directory}' has no {missing}. Create that directory with 'streamcoord security init'.");
         }

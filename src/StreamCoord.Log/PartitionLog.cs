@@ -1192,6 +1192,7 @@ public sealed partial class PartitionLog
             ReleaseFiles();
             CountRecoveryBytes(0);
             _context.Disk.DeleteDirectory(Directory);
+            _context.Disk.TryDeleteEmptyDirectory(Path.GetDirectoryName(Directory)!);
         }
         Positions.Wake();
     }

@@ -24,6 +24,8 @@ internal sealed class FaultyDisk(ILogDisk disk, ServerFaults faults) : ILogDisk
 
     public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
 
+    public bool TryDeleteEmptyDirectory(string path) => disk.TryDeleteEmptyDirectory(path);
+
     public void FlushDirectory(string path) => disk.FlushDirectory(path);
 
     public IReadOnlyList<DiskEntry> List(string path) => disk.List(path);

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging.Abstractions;
 using StreamCoord.Log.Storage;
 using StreamCoord.TestSupport;
 
@@ -63,6 +64,26 @@ public sealed class DirectoryDurabilityTests : IDisposable
         disk.CreateDirectory(_root.Combine("topic/0"));
 
         Assert.Equal([".", "topic"], _flushed);
+    }
+
+    [Fact]
+    public async Task ATopicsFolder_GoesWithItsLastPartition_AndIsDurableWhenItReturns()
+    {
+        (PhysicalDisk disk, var topic) = (NewDisk(), new TopicId(Guid.NewGuid()));
+        await using var logs = new LogManager(disk, _root.Path, new LogOptions(), TimeProvider.System, NullLogger<LogManager>.Instance);
+        disk.CreateDirectory(PathOf(0));
+        disk.CreateDirectory(PathOf(1));
+
+        await logs.RemoveAsync(topic, 0);
+        Assert.True(Directory.Exists(PathOf(1)));
+        await logs.RemoveAsync(topic, 1);
+        Assert.Empty(Directory.GetFileSystemEntries(logs.Path));
+
+        _flushed.Clear();
+        disk.CreateDirectory(PathOf(0));
+        Assert.Equal(["logs", $"logs/{topic}"], _flushed.TakeLast(2));
+
+        string PathOf(int partition) => LogLayout.PathOf(_root.Path, LogLayout.DirectoryOf(topic, partition));
     }
 
     [Fact]

@@ -67,6 +67,16 @@ public sealed class CrashTests(ITestOutputHelper output)
             .Single(path => File.ReadAllBytes(path).AsSpan().IndexOf(Newest()) >= 0);
         await File.WriteAllBytesAsync(segment, (await File.ReadAllBytesAsync(segment, Cancelled))[..^10], Cancelled);
 
+        // A start that cannot see the partition must keep its entries. No mode stops root, but a loop of links does.
+        string partition = Path.GetDirectoryName(segment)!;
+        Directory.Move(partition, $"{partition}-aside");
+        File.CreateSymbolicLink(partition, partition);
+        (int exitCode, string refusal) = await SiloProcess.RunToExitAsync(directory.Path);
+        Assert.NotEqual(0, exitCode);
+        Assert.Contains(partition, refusal, StringComparison.Ordinal);
+        File.Delete(partition);
+        Directory.Move($"{partition}-aside", partition);
+
         await using SiloProcess next = await SiloProcess.StartAsync(directory.Path);
 
         await CheckAsync(next, acknowledged, [.. acknowledged.Values]);

@@ -19,8 +19,7 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
     public async Task<BackupContents> UnpackAsync(IBackupStore store, string name, Action<long, long> progress, CancellationToken stop)
     {
         _disk.CreateRoot(directory);
-        var root = new DirectoryInfo(directory);
-        if (root.EnumerateFileSystemInfos().Any(entry => !SystemFiles.Contains(entry.Name)))
+        if (DiskPaths.List(directory).Any(entry => !SystemFiles.Contains(entry.Name)))
         {
             throw new CliException(ExitCodes.Refused, $"'{directory}' is not empty. Restore into a new or empty directory.");
         }
@@ -51,15 +50,7 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
                         + "Name another archive, or add --accept-damage to restore what is intact."
                 );
             }
-            foreach (
-                DirectoryInfo written in ((DirectoryInfo[])[logs, tables])
-                    .Where(each => Directory.Exists(each.FullName))
-                    .SelectMany(each => each.EnumerateDirectories("*", SearchOption.AllDirectories).Append(each))
-                    .Append(root)
-            )
-            {
-                _disk.FlushDirectory(written.FullName);
-            }
+            FlushDirectories(directory);
             // A silo starts on the directory once it has the manifest.
             Write(RestoredBackup.FileName, contents.Manifest);
             _disk.FlushDirectory(directory);
@@ -79,6 +70,15 @@ internal sealed class BackupUnpacker(string directory, bool acceptsDamage)
             }
             throw;
         }
+    }
+
+    private void FlushDirectories(string path)
+    {
+        foreach (DirectoryInfo below in DiskPaths.List(path).OfType<DirectoryInfo>().Where(each => !SystemFiles.Contains(each.Name)))
+        {
+            FlushDirectories(below.FullName);
+        }
+        _disk.FlushDirectory(path);
     }
 
     private void Write(string name, ReadOnlyMemory<byte> content)

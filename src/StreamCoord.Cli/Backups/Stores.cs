@@ -1,6 +1,7 @@
 using System.CommandLine;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Encryption;
+using StreamCoord.Log.Storage;
 using StreamCoord.Silo.Backups;
 using StreamCoord.Silo.Options;
 
@@ -21,11 +22,17 @@ internal static class Stores
 
     public static KeyRing ReadKeys(string? path) => path is null ? KeyRing.Empty : KeyFile.Read(path);
 
+    /// <summary>Whether a command's source names one archive, and not a directory or a prefix.</summary>
+    public static bool IsArchive(string source) =>
+        !source.Contains("://", StringComparison.Ordinal) && DiskPaths.Exists(source)
+            ? !DiskPaths.IsDirectory(source)
+            : source.EndsWith(".tar", StringComparison.Ordinal);
+
     /// <summary>Returns a store that reads both plain and encrypted data.</summary>
     public static EncryptedStore Open(Invocation call, string location, SettingsReader settings)
     {
         IBackupStore store = StoreLocation.Open(location, settings);
-        return store is DirectoryStore && !Directory.Exists(location)
+        return store is DirectoryStore && !DiskPaths.Exists(location)
             ? throw new CliException(ExitCodes.Refused, $"'{location}' does not exist.")
             : Decrypt(call, store, ReadKeys(FindKeyFile(call, settings)));
     }

@@ -7,6 +7,7 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Http;
+using StreamCoord.Log.Storage;
 using StreamCoord.Silo.Backups;
 
 namespace StreamCoord.Cli.Commands;
@@ -65,7 +66,7 @@ internal static class DebugCommands
     private static async Task<int> BundleAsync(Invocation call)
     {
         FileInfo file = call.Value(File);
-        if (file.Exists)
+        if (DiskPaths.Exists(file.FullName))
         {
             throw new CliException(ExitCodes.Refused, $"'{file}' exists. Delete it, or name another file.");
         }

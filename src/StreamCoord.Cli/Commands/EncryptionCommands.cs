@@ -110,7 +110,7 @@ internal static class EncryptionCommands
     private static async Task<int> DecryptAsync(Invocation call)
     {
         (string source, string path) = (call.Value(Source), call.Value(Target).FullName);
-        if (!File.Exists(source) && !source.EndsWith(".tar", StringComparison.Ordinal))
+        if (!Stores.IsArchive(source))
         {
             throw CliException.Usage($"'{source}' is not an archive. Name one from 'streamcoord backups list'.");
         }

@@ -257,7 +257,7 @@ internal static class RestoreCommands
     private static async Task<(IBackupStore Store, string[] Names)> FindAsync(Invocation call, bool takesAll)
     {
         string source = call.Value(Source);
-        if (File.Exists(source) || (source.EndsWith(".tar", StringComparison.Ordinal) && !Directory.Exists(source)))
+        if (Stores.IsArchive(source))
         {
             string name = Path.GetFileName(source);
             return call.Value(At) is null

@@ -2,6 +2,7 @@ using System.CommandLine;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Log.Storage;
 using StreamCoord.Problems;
 using StreamCoord.Silo.Securing;
 
@@ -36,7 +37,7 @@ internal static class SecurityCommands
         var files = new SecurityFiles(
             Path.TrimEndingDirectorySeparator(Path.GetFullPath(call.Value(Target) is "" ? "." : call.Value(Target)))
         );
-        if (Path.Exists(files.Root))
+        if (DiskPaths.Exists(files.Root))
         {
             throw new CliException(ExitCodes.Refused, $"'{files.Root}' exists, and was not changed. Name a new directory.");
         }

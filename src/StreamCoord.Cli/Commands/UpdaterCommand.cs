@@ -1,6 +1,7 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using StreamCoord.Cli.Kubernetes;
+using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -90,7 +91,7 @@ internal static class UpdaterCommand
 
     private static async Task MarkAsync(Invocation call, bool isDone)
     {
-        if (call.Value(DoneFile) is not { } file || File.Exists(file) == isDone)
+        if (call.Value(DoneFile) is not { } file || DiskPaths.Exists(file) == isDone)
         {
             return;
         }

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Text.Json;
+using StreamCoord.Log.Storage;
 using StreamCoord.Silo.Securing;
 
 namespace StreamCoord.Cli.Http;
@@ -41,6 +42,6 @@ internal static class Profiles
 
     // A file that came with a download could send the user's password elsewhere.
     private static bool IsPrivate(string path) =>
-        File.Exists(path)
+        DiskPaths.Exists(path)
         && (OperatingSystem.IsWindows() || File.GetUnixFileMode(path) == (UnixFileMode.UserRead | UnixFileMode.UserWrite));
 }

@@ -64,9 +64,26 @@ public sealed class ClientSecurityOptions
         : User is { Length: 0 or > TextLengthMax } || Password is { Length: > TextLengthMax }
             ? $"{nameof(User)} must have 1 to {TextLengthMax} characters, {nameof(Password)} up to {TextLengthMax}."
         : KeyPath is not null && CertificatePath is null ? $"{nameof(KeyPath)} has no effect without {nameof(CertificatePath)}."
-        : FindMissing() is { } missing
-            ? $"The file '{missing}' does not exist. {nameof(CaPath)}, {nameof(CertificatePath)} and {nameof(KeyPath)} must be PEM files."
+        : (FindObstacle(CaPath) ?? FindObstacle(CertificatePath) ?? FindObstacle(KeyPath)) is { } obstacle
+            ? $"{obstacle} {nameof(CaPath)}, {nameof(CertificatePath)} and {nameof(KeyPath)} must be PEM files."
         : null;
+
+    private static string? FindObstacle(string? path)
+    {
+        try
+        {
+            (path is null ? null : File.OpenHandle(path))?.Dispose();
+            return null;
+        }
+        catch (Exception failure) when (failure is FileNotFoundException or DirectoryNotFoundException or ArgumentException)
+        {
+            return $"The file '{path}' does not exist.";
+        }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            return $"The file '{path}' cannot be read: {failure.Message}";
+        }
+    }
 
     // A configuration may be incomplete while it is being rewritten. The last login then remains.
     private (string? User, string? Password)? FindConfigured()
@@ -82,7 +99,4 @@ public sealed class ClientSecurityOptions
             return null;
         }
     }
-
-    private string? FindMissing() =>
-        new[] { CaPath, CertificatePath, KeyPath }.FirstOrDefault(path => path is not null && !File.Exists(path));
 }

@@ -52,6 +52,8 @@ internal sealed class ScheduledDisk(ILogDisk disk, DiskScheduler scheduler) : IL
 
     public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
 
+    public bool TryDeleteEmptyDirectory(string path) => disk.TryDeleteEmptyDirectory(path);
+
     public void FlushDirectory(string path) => disk.FlushDirectory(path);
 
     public IReadOnlyList<DiskEntry> List(string path) => disk.List(path);

@@ -66,6 +66,8 @@ internal sealed class WatchedDisk(ILogDisk disk, DiskSpace space, DiskStalls sta
     // Not watched, because a large partition takes long on a healthy disk too.
     public void DeleteDirectory(string path) => disk.DeleteDirectory(path);
 
+    public bool TryDeleteEmptyDirectory(string path) => disk.TryDeleteEmptyDirectory(path);
+
     public void FlushDirectory(string path)
     {
         using DiskStalls.Write running = stalls.Begin();

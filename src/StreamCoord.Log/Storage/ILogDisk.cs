@@ -18,7 +18,7 @@ public interface ILogDisk
     /// <summary>Opens a file for reading. Throws <see cref="FileNotFoundException"/> if it does not exist.</summary>
     ILogFile OpenRead(string path);
 
-    /// <summary>True if the file exists.</summary>
+    /// <summary>True if the file exists. Throws if that cannot be found out.</summary>
     bool Exists(string path);
 
     /// <summary>Renames a file, replacing any existing target. Atomic with respect to crashes.</summary>
@@ -32,6 +32,9 @@ public interface ILogDisk
 
     /// <summary>Deletes a directory recursively if it exists.</summary>
     void DeleteDirectory(string path);
+
+    /// <summary>Deletes a directory that has no entries, and returns whether it did. Not durable, and never throws.</summary>
+    bool TryDeleteEmptyDirectory(string path) => false;
 
     /// <summary>Makes the names in a directory durable: files created, renamed and deleted before survive a power failure.</summary>
     void FlushDirectory(string path);

@@ -1,4 +1,5 @@
 using System.Net.Sockets;
+using System.Runtime.CompilerServices;
 using Microsoft.Win32.SafeHandles;
 using StreamCoord.Partitions;
 
@@ -7,8 +8,14 @@ namespace StreamCoord.Log.Storage;
 /// <summary>The operating system's file system.</summary>
 public sealed class PhysicalDisk : ILogDisk
 {
+    // The paths of the running calls of CreateDirectory. Guarded by its own monitor.
+    private readonly List<string> _creating = [];
+
     // The parent of the last directory created, which is durable. Saves listing a topic's partitions for each new one.
     private volatile string? _lastParent;
+
+    // Whether the first file was on overlayfs. It stands for all, because the call can be slow. A race only repeats it.
+    private volatile StrongBox<bool>? _isOverlay;
 
     /// <summary>False selects the portable .NET calls, as on Windows and macOS. Tests set it to run them on Linux.</summary>
     internal bool UsesLinuxCalls { get; init; } = OperatingSystem.IsLinux();
@@ -36,7 +43,7 @@ public sealed class PhysicalDisk : ILogDisk
 
     /// <inheritdoc/>
     public ILogFile OpenRead(string path) =>
-        Track(Retry(() => File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete)));
+        Track(Change(() => File.OpenHandle(path, FileMode.Open, FileAccess.Read, FileShare.ReadWrite | FileShare.Delete)));
 
     /// <inheritdoc/>
     public void Allocate(string path, long sizeBytes)
@@ -54,7 +61,7 @@ public sealed class PhysicalDisk : ILogDisk
     }
 
     /// <inheritdoc/>
-    public bool Exists(string path) => File.Exists(path);
+    public bool Exists(string path) => DiskPaths.Exists(path);
 
     /// <inheritdoc/>
     public void Rename(string path, string newPath) =>
@@ -96,17 +103,20 @@ public sealed class PhysicalDisk : ILogDisk
     /// <inheritdoc/>
     public void CreateDirectory(string path)
     {
-        // Existence does not prove durability: another thread, or a killed process, may not have flushed the parent. An entry does,
-        // because entries are added only after this method returns.
-        if (!HasEntries(path) && Path.GetDirectoryName(Path.GetFullPath(path)) is { } parent)
+        lock (_creating)
         {
-            if (parent != _lastParent)
+            _creating.Add(path);
+        }
+        try
+        {
+            CreateWithParents(path);
+        }
+        finally
+        {
+            lock (_creating)
             {
-                CreateDirectory(parent);
+                _creating.Remove(path);
             }
-            Change(() => Directory.CreateDirectory(path));
-            FlushDirectory(parent);
-            _lastParent = parent;
         }
     }
 
@@ -118,7 +128,7 @@ public sealed class PhysicalDisk : ILogDisk
     {
         var root = new DirectoryInfo(Path.TrimEndingDirectorySeparator(path));
         List<string> changed = [];
-        for (DirectoryInfo missing = root; missing is { Exists: false, Parent: { } parent }; missing = parent)
+        for (DirectoryInfo missing = root; !DiskPaths.Exists(missing.FullName) && missing.Parent is { } parent; missing = parent)
         {
             changed.Add(parent.FullName);
         }
@@ -137,9 +147,46 @@ public sealed class PhysicalDisk : ILogDisk
     public void DeleteDirectory(string path)
     {
         _lastParent = null;
-        if (Directory.Exists(path))
+        if (DiskPaths.Exists(path))
         {
             Change(() => Directory.Delete(path, recursive: true));
+        }
+    }
+
+    /// <inheritdoc/>
+    public bool TryDeleteEmptyDirectory(string path)
+    {
+        lock (_creating)
+        {
+            try
+            {
+                // A running creation relies on its parent. A link is the operator's, and .NET would delete it whatever it leads to.
+                if (
+                    _creating.Exists(each => each.StartsWith(path, StringComparison.Ordinal))
+                    || !DiskPaths.IsDirectory(path)
+                    || DiskPaths.HasEntries(path)
+                    || new DirectoryInfo(path).LinkTarget is not null
+                )
+                {
+                    return false;
+                }
+                _lastParent = null;
+                Directory.Delete(path);
+                return true;
+            }
+            catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+            {
+                return false;
+            }
+        }
+    }
+
+    /// <summary>Like <see cref="TryDeleteEmptyDirectory"/>, for each directory in this one.</summary>
+    public void DeleteEmptyDirectoriesIn(string path)
+    {
+        foreach (DirectoryInfo each in DiskPaths.List(path).OfType<DirectoryInfo>().Where(each => !SystemFiles.Contains(each.Name)))
+        {
+            TryDeleteEmptyDirectory(each.FullName);
         }
     }
 
@@ -192,22 +239,13 @@ public sealed class PhysicalDisk : ILogDisk
     }
 
     /// <inheritdoc/>
-    public IReadOnlyList<DiskEntry> List(string path)
-    {
-        try
-        {
-            return
-            [
-                .. SystemFiles
-                    .ListOthers(new DirectoryInfo(path))
-                    .Select(file => new DiskEntry(file.Name, OperatingSystem.IsWindows() ? WindowsFiles.LengthOf(file) : file.Length)),
-            ];
-        }
-        catch (DirectoryNotFoundException)
-        {
-            return [];
-        }
-    }
+    public IReadOnlyList<DiskEntry> List(string path) =>
+        [
+            .. SystemFiles
+                .ListOthers(path)
+                .OfType<FileInfo>()
+                .Select(file => new DiskEntry(file.Name, OperatingSystem.IsWindows() ? WindowsFiles.LengthOf(file) : file.Length)),
+        ];
 
     /// <summary>Runs a call on files. On Windows, repeats it for 2 s while another program, such as a virus scanner, holds one.</summary>
     public T Retry<T>(Func<T> call) => Pause is null ? call() : HeldFiles.Retry(call, Pause);
@@ -220,7 +258,21 @@ public sealed class PhysicalDisk : ILogDisk
             return true;
         });
 
-    private static bool HasEntries(string path) => Directory.Exists(path) && Directory.EnumerateFileSystemEntries(path).Any();
+    // Existence does not prove durability: another thread, or a killed process, may not have flushed the parent. An entry does, because
+    // entries are added only after this method returns.
+    private void CreateWithParents(string path)
+    {
+        if (!DiskPaths.HasEntries(path) && Path.GetDirectoryName(Path.GetFullPath(path)) is { } parent)
+        {
+            if (parent != _lastParent)
+            {
+                CreateWithParents(parent);
+            }
+            Change(() => Directory.CreateDirectory(path));
+            FlushDirectory(parent);
+            _lastParent = parent;
+        }
+    }
 
     private T Change<T>(Func<T> change)
     {
@@ -260,10 +312,12 @@ public sealed class PhysicalDisk : ILogDisk
     private PhysicalFile Track(SafeFileHandle handle)
     {
         DescriptorShares.Process.AddFiles(1);
-        return new PhysicalFile(this, handle);
+        _isOverlay ??= new(UsesLinuxCalls && Environment.Is64BitProcess && Posix.IsOnOverlay(handle));
+        return new PhysicalFile(this, handle, _isOverlay.Value);
     }
 
-    private sealed class PhysicalFile(PhysicalDisk disk, SafeFileHandle handle) : ILogFile, IFilePages
+    // Overlayfs keeps a file's pages in the file below it. Of the calls on pages, only those on a mapping reach that file.
+    private sealed class PhysicalFile(PhysicalDisk disk, SafeFileHandle handle, bool isOverlaid) : ILogFile, IFilePages
     {
         public IFilePages? Pages => disk.UsesLinuxCalls && Environment.Is64BitProcess ? this : null;
 
@@ -287,7 +341,9 @@ public sealed class PhysicalDisk : ILogDisk
         }
 
         public bool TryReadCached(Span<byte> buffer, long position) =>
-            disk.UsesLinuxCalls && Posix.ReadCached(handle, buffer, position) == buffer.Length;
+            isOverlaid
+                ? CountUncachedBytes(position, buffer.Length) == 0 && RandomAccess.Read(handle, buffer, position) == buffer.Length
+                : disk.UsesLinuxCalls && Posix.ReadCached(handle, buffer, position) == buffer.Length;
 
         public void Evict(long endPosition)
         {
@@ -304,11 +360,22 @@ public sealed class PhysicalDisk : ILogDisk
             && Environment.SystemPageSize == 4096
             && CountUncachedBytes(position, sizeBytes) == 0;
 
-        public long CountUncachedBytes(long position, int sizeBytes) => Posix.CountUncachedBytes(handle, position, sizeBytes);
+        public long CountUncachedBytes(long position, int sizeBytes) =>
+            Posix.CountUncachedBytes(handle, position, sizeBytes, needsMapping: isOverlaid);
 
         public void AllowReadAhead(bool isAllowed) => Posix.AllowReadAhead(handle, isAllowed);
 
-        public void WriteOut(long position, int sizeBytes) => Posix.WriteOut(handle, position, sizeBytes);
+        public void WriteOut(long position, int sizeBytes)
+        {
+            if (isOverlaid)
+            {
+                Posix.WriteOutMapped(handle, position, sizeBytes);
+            }
+            else
+            {
+                Posix.WriteOut(handle, position, sizeBytes);
+            }
+        }
 
         public int SendTo(SafeSocketHandle socket, long position, int sizeBytes) => Posix.Send(handle, socket, position, sizeBytes);
 

@@ -24,6 +24,8 @@ internal static partial class Posix
     private const int CacheStatCall = 451;
     private const int CurrentDirectory = -100;
     private const uint BirthTimeField = 0x800;
+    private const int SyncFlag = 4;
+    private const long OverlayType = 0x794c7630;
 
     private static readonly bool HasCacheStat = Environment.OSVersion.Version >= new Version(6, 5);
     private static readonly int OpenFilesResource = OperatingSystem.IsLinux() ? 7 : 8;
@@ -68,6 +70,31 @@ internal static partial class Posix
         }
     }
 
+    /// <summary>Like <see cref="WriteOut"/>, with msync. The mapping is never accessed.</summary>
+    public static void WriteOutMapped(SafeFileHandle handle, long position, int sizeBytes)
+    {
+        long start = position / Environment.SystemPageSize * Environment.SystemPageSize;
+        nint lengthBytes = (nint)(position - start + sizeBytes);
+        // Without a mapping, the flush that follows writes the range.
+        if (Map(0, lengthBytes, NoAccess, SharedMapping, handle, start) is not -1 and var address)
+        {
+            IOException? failure = SyncMapping(address, lengthBytes, SyncFlag) == 0 ? null : LastError("msync");
+            _ = Unmap(address, lengthBytes);
+            if (failure is not null)
+            {
+                throw failure;
+            }
+        }
+    }
+
+    /// <summary>Whether a file is on overlayfs. Only on 64-bit Linux.</summary>
+    public static bool IsOnOverlay(SafeFileHandle handle)
+    {
+        // struct statfs has 120 bytes, and begins with the type.
+        Span<long> status = stackalloc long[16];
+        return ReadFileSystem(handle, status) == 0 && status[0] == OverlayType;
+    }
+
     public static void AllowReadAhead(SafeFileHandle handle, bool isAllowed) =>
         _ = Advise(handle, 0, 0, isAllowed ? NormalAdvice : RandomAdvice);
 
@@ -88,7 +115,7 @@ internal static partial class Posix
     }
 
     /// <summary>See <see cref="IFilePages.CountUncachedBytes"/>. The mapping exists only for mincore and is never accessed.</summary>
-    public static long CountUncachedBytes(SafeFileHandle handle, long position, int sizeBytes)
+    public static long CountUncachedBytes(SafeFileHandle handle, long position, int sizeBytes, bool needsMapping)
     {
         int pageBytes = Environment.SystemPageSize;
         long start = position / pageBytes * pageBytes;
@@ -96,7 +123,7 @@ internal static partial class Posix
         int count = (int)((lengthBytes + pageBytes - 1) / pageBytes);
         // cachestat, from Linux 6.5, needs no mapping. It has the same number on all 64-bit processors, and its first result is the count.
         Span<long> counts = stackalloc long[5];
-        if (HasCacheStat && CountCached(CacheStatCall, handle, [start, lengthBytes], counts, flags: 0) == 0)
+        if (HasCacheStat && !needsMapping && CountCached(CacheStatCall, handle, [start, lengthBytes], counts, flags: 0) == 0)
         {
             return (count - counts[0]) * pageBytes;
         }
@@ -205,6 +232,12 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "mincore")]
     private static partial int FindResident(nint address, nint lengthBytes, Span<byte> pages);
+
+    [LibraryImport("libc", EntryPoint = "msync", SetLastError = true)]
+    private static partial int SyncMapping(nint address, nint lengthBytes, int flags);
+
+    [LibraryImport("libc", EntryPoint = "fstatfs")]
+    private static partial int ReadFileSystem(SafeFileHandle handle, Span<long> status);
 
     [LibraryImport("libc", EntryPoint = "munmap")]
     private static partial int Unmap(nint address, nint lengthBytes);

@@ -25,20 +25,20 @@ public static class SystemFiles
         Names.Contains(name) || name.StartsWith("._", StringComparison.Ordinal) || UnlinkedFiles.Contains(name);
 
     /// <summary>Finishes the deletions that a crash has interrupted, in a directory that nothing lists.</summary>
-    public static void FinishDeletions(DirectoryInfo directory) => _ = ListOthers(directory).Count();
+    public static void FinishDeletions(string directory) => _ = ListOthers(directory).Count();
 
-    /// <summary>Returns the other files of a directory, and finishes the deletions that a crash has interrupted.</summary>
-    public static IEnumerable<FileInfo> ListOthers(DirectoryInfo directory)
+    /// <summary>Returns the other entries of a directory, and finishes the deletions that a crash has interrupted.</summary>
+    public static IEnumerable<FileSystemInfo> ListOthers(string directory)
     {
-        foreach (FileInfo file in directory.Exists ? directory.EnumerateFiles() : [])
+        foreach (FileSystemInfo entry in DiskPaths.List(directory))
         {
-            if (UnlinkedFiles.Contains(file.Name))
+            if (UnlinkedFiles.Contains(entry.Name))
             {
-                UnlinkedFiles.TryDelete(file.FullName);
+                UnlinkedFiles.TryDelete(entry.FullName);
             }
-            else if (!Contains(file.Name))
+            else if (!Contains(entry.Name))
             {
-                yield return file;
+                yield return entry;
             }
         }
     }

@@ -32,7 +32,7 @@ internal sealed class CoveredSegments(ILogDisk disk, string directory, IoThreads
 
     /// <summary>
     /// Writes a log's entries to their segments and flushes those. Skips entries whose segment is missing or too short, which only external
-    /// changes or a damaged log can cause. Returns the number of entries applied and skipped.
+    /// changes or a damaged log can cause. Fails if a segment cannot be seen. Returns the number of entries applied and skipped.
     /// </summary>
     public (int Applied, int Skipped) Replay(IReadOnlyList<WalFile> files)
     {

@@ -65,6 +65,8 @@ internal sealed class WriteAheadDisk(ILogDisk disk, string directory, WriteAhead
         Recovered.DeleteDirectory(path);
     }
 
+    public bool TryDeleteEmptyDirectory(string path) => disk.TryDeleteEmptyDirectory(path);
+
     public void FlushDirectory(string path) => Recovered.FlushDirectory(path);
 
     public IReadOnlyList<DiskEntry> List(string path) => Recovered.List(path);

@@ -102,7 +102,7 @@ public sealed class WholeArchiveTests : IDisposable
             await backup.WriteAsync(file, Stop);
         }
 
-        await Poll.UntilAsync(() => folders.Any(folder => !Directory.Exists(folder) || Directory.GetFiles(folder) is []));
+        await Poll.UntilAsync(() => folders.Any(folder => !Directory.Exists(folder)));
         (await ToolAsync($"backups restore {Archive} --data {Restored}")).Done();
         await AssertRestoredAsync();
     }

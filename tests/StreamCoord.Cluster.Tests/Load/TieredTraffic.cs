@@ -84,7 +84,7 @@ internal sealed class TieredTraffic : IDisposable
         await Poll.UntilAsync(async () =>
         {
             await PurgeIfKeptAsync();
-            return !folders.SelectMany(Directory.GetFiles).Any();
+            return !folders.Any(Directory.Exists);
         });
     }
 

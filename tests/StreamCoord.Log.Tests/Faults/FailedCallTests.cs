@@ -25,6 +25,7 @@ public sealed class FailedCallTests
         ["repair"] = SweepRepairAsync,
         ["lost end"] = SweepLostEndAsync,
         ["write-ahead log"] = SweepWalAsync,
+        ["replay"] = SweepReplayAsync,
         ["tier"] = SweepTierAsync,
     };
 
@@ -285,6 +286,46 @@ public sealed class FailedCallTests
                 using var wal = new WalHarness(disk);
                 Assert.StartsWith(content, System.Text.Encoding.ASCII.GetString(wal.Read(Path)), StringComparison.Ordinal);
                 Assert.DoesNotContain(LogEvents.WalDamaged, wal.Events);
+                return Task.CompletedTask;
+            },
+            stride,
+            failures
+        );
+    }
+
+    // A power failure has left the newest bytes of two segments only in the write-ahead log.
+    private static async Task SweepReplayAsync(int stride, int failures)
+    {
+        string[] paths = [$"{WalHarness.Root}/logs/a/0.log", $"{WalHarness.Root}/logs/b/0.log"];
+        using var killed = new WalHarness(new SimulatedDisk());
+        await killed.BusyAsync();
+        foreach (string path in paths)
+        {
+            using Storage.ILogFile file = killed.OpenSegment(path);
+            for (byte at = 0; at < 3; at++)
+            {
+                file.Write([at], at);
+                file.Flush();
+            }
+        }
+        await FaultSweep.RunAsync<bool>(
+            async run =>
+            {
+                foreach (string path in killed.Simulated.Find(""))
+                {
+                    run.Disk.CreateDirectory(Path.GetDirectoryName(path)!);
+                    run.Disk.Overwrite(path, paths.Contains(path) ? [0] : killed.Simulated.Read(path));
+                    run.Disk.FlushDirectory(Path.GetDirectoryName(path)!);
+                }
+                using var next = new WalHarness(run.Disk);
+                run.Arm();
+                await run.RetryAsync(next.Wal.EnsureRecovered);
+                run.Disarm();
+            },
+            (disk, _) =>
+            {
+                using var wal = new WalHarness(disk);
+                Assert.All(paths, path => Assert.Equal([0, 1, 2], wal.Read(path)));
                 return Task.CompletedTask;
             },
             stride,

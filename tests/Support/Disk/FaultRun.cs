@@ -14,10 +14,10 @@ public sealed class FaultRun<T>
     private int _callsLeft;
     private volatile bool _isArmed;
 
-    internal FaultRun(int call, int failures, Random random, HashSet<(int, string?)> seen)
+    internal FaultRun(int call, int failures, bool isDenied, Random random, HashSet<(int, string?)> seen)
     {
         (_callsLeft, _failures, _random, _seen) = (call, failures, random, seen);
-        Disk = new SimulatedDisk { Fails = Fails };
+        Disk = new SimulatedDisk { Fails = Fails, Denies = isDenied };
     }
 
     public SimulatedDisk Disk { get; }
@@ -67,7 +67,7 @@ public sealed class FaultRun<T>
         }
         string step = $"{call} {Path.GetFileName(path)}";
         Failed ??= step;
-        if (call is not ("read" or "list"))
+        if (call is not ("read" or "list" or "find"))
         {
             Crash($"later call {-_callsLeft - 1} ({step})");
         }

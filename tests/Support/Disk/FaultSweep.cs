@@ -2,7 +2,7 @@ namespace StreamCoord.TestSupport.Disk;
 
 /// <summary>
 /// Fails each disk call of a sequence in turn, lets the sequence retry and continue, and checks the disk as a kill or a power failure
-/// before each later call would leave it.
+/// before each later call would leave it. Each call fails with EIO, and one that looks for a file also with EACCES.
 /// </summary>
 public static class FaultSweep
 {
@@ -24,7 +24,21 @@ public static class FaultSweep
         HashSet<(int, string?)> seen = [];
         for (int call = random.Next(stride); ; call += stride)
         {
-            var run = new FaultRun<T>(call, failures, random, seen);
+            if (await FailAsync(call, isDenied: false) is not { } failed)
+            {
+                Invariant.Holds(call >= stride);
+                return;
+            }
+            if (failed.Split(' ')[0] is "find" or "list" or "open")
+            {
+                await FailAsync(call, isDenied: true);
+            }
+        }
+
+        // Returns the call that failed, or null if the sequence has fewer.
+        async Task<string?> FailAsync(int call, bool isDenied)
+        {
+            var run = new FaultRun<T>(call, failures, isDenied, random, seen);
             string step = "no crash";
             try
             {
@@ -35,15 +49,12 @@ public static class FaultSweep
                     step = crash;
                     await check(disk, promised);
                 }
+                return run.Failed;
             }
             catch (Exception failure)
             {
-                throw new InvalidOperationException($"Seed {seed}: call {call} ({run.Failed}) failed, then {step}.", failure);
-            }
-            if (run.Failed is null)
-            {
-                Invariant.Holds(call >= stride);
-                return;
+                string error = isDenied ? "EACCES" : "EIO";
+                throw new InvalidOperationException($"Seed {seed}: call {call} ({run.Failed}) failed with {error}, then {step}.", failure);
             }
         }
     }

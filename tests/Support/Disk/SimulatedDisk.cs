@@ -80,6 +80,9 @@ public sealed class SimulatedDisk : ILogDisk
     /// <summary>Receives each call and its path beforehand, under the disk's lock. Returns true to make it fail.</summary>
     internal Func<string, string, bool>? Fails { get; init; }
 
+    /// <summary>Whether such a call fails with EACCES, as <see cref="PhysicalDisk"/> reports it, and not with EIO.</summary>
+    internal bool Denies { get; init; }
+
     /// <summary>
     /// Returns the disk after a crash: all flushed data, plus the unflushed files and bytes that <paramref name="random"/> selects.
     /// </summary>
@@ -183,6 +186,7 @@ public sealed class SimulatedDisk : ILogDisk
         path = KeyOf(path);
         lock (_gate)
         {
+            Call("find", path);
             return _files.ContainsKey(path);
         }
     }
@@ -229,6 +233,7 @@ public sealed class SimulatedDisk : ILogDisk
         path = KeyOf(path);
         lock (_gate)
         {
+            Call("delete", path);
             foreach (string file in _files.Keys.Where(file => file.StartsWith(path + '/', StringComparison.Ordinal)).ToArray())
             {
                 _files.Remove(file);
@@ -297,7 +302,7 @@ public sealed class SimulatedDisk : ILogDisk
     {
         if (Fails?.Invoke(name, path) == true)
         {
-            throw new IOException("Input/output error");
+            throw Denies ? new IOException("Permission denied", new UnauthorizedAccessException()) : new IOException("Input/output error");
         }
     }
 

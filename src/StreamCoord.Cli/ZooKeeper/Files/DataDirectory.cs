@@ -1,4 +1,5 @@
 using System.Text.RegularExpressions;
+using StreamCoord.Log.Storage;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.ZNodes.Copies;
 
@@ -118,10 +119,9 @@ internal sealed partial class DataDirectory
 
     private static List<DataFile> List(string directory, string kind)
     {
-        string found = Array.Find([Path.Combine(directory, "version-2"), directory], Directory.Exists)
-            ?? throw CliException.Usage(
-                $"'{directory}' is not a directory. Give the dataDir and dataLogDir of zoo.cfg, or copies of them."
-            );
+        string found = DiskPaths.IsDirectory(directory)
+            ? Array.Find([Path.Combine(directory, "version-2")], DiskPaths.Exists) ?? directory
+            : throw CliException.Usage($"'{directory}' is not a directory. Give the dataDir and dataLogDir of zoo.cfg, or copies of them.");
         return
         [
             .. from path in Directory.EnumerateFiles(found, $"{kind}.*")

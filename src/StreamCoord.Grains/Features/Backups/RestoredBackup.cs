@@ -38,7 +38,7 @@ public sealed class RestoredBackup
     public static RestoredBackup? Find(string dataDirectory)
     {
         string path = Path.Combine(dataDirectory, FileName);
-        return File.Exists(path) ? new RestoredBackup(path, Read(path, "Unpack the backup again, into an empty directory.")) : null;
+        return DiskPaths.Exists(path) ? new RestoredBackup(path, Read(path, "Unpack the backup again, into an empty directory.")) : null;
     }
 
     /// <summary>Returns the manifest of the backup that a data directory was or is being restored from, or null.</summary>
@@ -47,7 +47,7 @@ public sealed class RestoredBackup
     {
         string done = Path.Combine(dataDirectory, DoneName);
         return Find(dataDirectory)?.Manifest
-            ?? (File.Exists(done) ? Read(done, $"Replace it with {FileName} from the restored archive.") : null);
+            ?? (DiskPaths.Exists(done) ? Read(done, $"Replace it with {FileName} from the restored archive.") : null);
     }
 
     /// <summary>

@@ -1,3 +1,5 @@
+using StreamCoord.Log.Storage;
+
 namespace StreamCoord.Grains.Clocks;
 
 /// <summary>
@@ -8,12 +10,12 @@ public sealed class LastRun(string dataDirectory)
     private readonly string _path = Path.Combine(dataDirectory, "last-run");
 
     /// <summary>Returns the recorded time, or null if there is none.</summary>
-    public DateTimeOffset? Read() => File.Exists(_path) ? File.GetLastWriteTimeUtc(_path) : null;
+    public DateTimeOffset? Read() => DiskPaths.Exists(_path) ? File.GetLastWriteTimeUtc(_path) : null;
 
     /// <summary>Records the current time.</summary>
     public void Write(DateTimeOffset now)
     {
-        if (!File.Exists(_path))
+        if (!DiskPaths.Exists(_path))
         {
             File.Create(_path).Dispose();
         }

@@ -40,7 +40,7 @@ public sealed class SqliteToPostgresMigration(string path, Database server)
     /// <exception cref="DatabaseException">The rows cannot be copied to the database, or the file belongs to another silo.</exception>
     public async Task<int?> RunAsync(string clusterId, ReplicaId replica)
     {
-        if (!File.Exists(path))
+        if (!DiskPaths.Exists(path))
         {
             return null;
         }

@@ -1,5 +1,6 @@
 using System.Data.Common;
 using StreamCoord.Grains.Storage;
+using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Grains.Leadership;
 
@@ -56,7 +57,7 @@ public sealed class KnownLeadership : IKnownRows, IAsyncDisposable
     }
 
     /// <summary>Whether a data directory was used with a shared database.</summary>
-    public static bool Exists(string dataDirectory) => File.Exists(Path.Combine(dataDirectory, FileName));
+    public static bool Exists(string dataDirectory) => DiskPaths.Exists(Path.Combine(dataDirectory, FileName));
 
     /// <summary>Opens or creates the file in a data directory.</summary>
     /// <exception cref="DatabaseException">The file is corrupt or was written by a newer build.</exception>

@@ -64,7 +64,7 @@ public sealed partial class ClusterRecovery
                 [.. (await StoredLog.ReadAllAsync(dataDirectory, _time, _logging, cancellationToken)).Select(stored => stored.Log)]
             )
             {
-                HasDiverged = File.Exists(DivergenceMark.PathIn(dataDirectory)),
+                HasDiverged = DiskPaths.Exists(DivergenceMark.PathIn(dataDirectory)),
             }
         );
         string identity = await _store.Recovery.ReadIdentityAsync();

@@ -54,19 +54,16 @@ internal sealed record StoredLog(RecoveryReport.Log Log, long LastTimestampMs, l
     /// <summary>Lists the partitions that have a directory.</summary>
     public static IEnumerable<(TopicId TopicId, int Partition)> ListPartitions(string dataDirectory)
     {
-        string root = Path.Combine(dataDirectory, LogLayout.Root);
-        foreach (
-            string directory in Directory.Exists(root)
-                ? Directory.EnumerateDirectories(root).SelectMany(Directory.EnumerateDirectories)
-                : []
-        )
+        // By name and not by type, because a link to a disk that is not mounted looks like a file.
+        foreach (FileSystemInfo topic in DiskPaths.List(Path.Combine(dataDirectory, LogLayout.Root)))
         {
-            if (
-                Guid.TryParseExact(Path.GetFileName(Path.GetDirectoryName(directory)), "n", out Guid topicId)
-                && int.TryParse(Path.GetFileName(directory), NumberStyles.None, CultureInfo.InvariantCulture, out int partition)
-            )
+            bool isTopic = Guid.TryParseExact(topic.Name, "n", out Guid topicId);
+            foreach (FileSystemInfo log in isTopic ? DiskPaths.List(topic.FullName) : [])
             {
-                yield return (new TopicId(topicId), partition);
+                if (int.TryParse(log.Name, NumberStyles.None, CultureInfo.InvariantCulture, out int partition))
+                {
+                    yield return (new TopicId(topicId), partition);
+                }
             }
         }
     }

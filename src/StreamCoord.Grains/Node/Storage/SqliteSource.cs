@@ -93,7 +93,7 @@ internal sealed class SqliteSource : DbDataSource
         }
         try
         {
-            return File.Exists(path)
+            return DiskPaths.Exists(path)
                 ? new PhysicalDisk().Retry(() => new FileStream(path, FileMode.Open, FileAccess.ReadWrite, FileShare.ReadWrite, 0))
                 : null;
         }

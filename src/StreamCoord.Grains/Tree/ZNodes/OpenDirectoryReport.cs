@@ -15,7 +15,7 @@ internal sealed partial class OpenDirectoryReport(ZNodePlace place, ILogger<Open
     public Task StartAsync(CancellationToken cancellationToken)
     {
         string directory = Path.GetDirectoryName(place.Directory)!;
-        if (!OperatingSystem.IsWindows() && Directory.Exists(directory) && IsOpen(new DirectoryInfo(directory)))
+        if (!OperatingSystem.IsWindows() && DiskPaths.Exists(directory) && IsOpen(new DirectoryInfo(directory)))
         {
             LogOpen(logger, directory);
         }
@@ -30,9 +30,7 @@ internal sealed partial class OpenDirectoryReport(ZNodePlace place, ILogger<Open
         (directory.UnixFileMode & Others) != 0
         && (
             (directory.UnixFileMode & (UnixFileMode.SetGroup | UnixFileMode.OtherWrite)) != UnixFileMode.SetGroup
-            || directory
-                .EnumerateFileSystemInfos()
-                .Any(entry => !SystemFiles.Contains(entry.Name) && entry.Exists && (entry.UnixFileMode & Others) != 0)
+            || DiskPaths.List(directory.FullName).Any(entry => !SystemFiles.Contains(entry.Name) && (entry.UnixFileMode & Others) != 0)
         );
 
     [LoggerMessage(

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Runtime.CompilerServices;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Log.Storage;
@@ -9,6 +10,7 @@ namespace StreamCoord.Silo.Backups;
 internal sealed class DirectoryStore(string directory) : IBackupStore
 {
     private const int ChunkBytes = 1024 * 1024;
+    private const int CreationsMax = 10;
 
     // EROFS, as .NET reports it in HResult on Unix.
     private const int ReadOnlyFileSystem = 30;
@@ -16,6 +18,9 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     private static readonly TimeSpan StallTimeout = TimeSpan.FromMinutes(2);
 
     private readonly PhysicalDisk _disk = new();
+
+    // The folders in which this process has deleted the empty ones that a crash has left.
+    private readonly ConcurrentDictionary<string, bool> _tidied = [];
 
     /// <summary>Flushes a new archive. Tests replace it with a disk that fails or loses data.</summary>
     public Action<FileStream> Flush { get; init; } = PrivateFile.Flush;
@@ -25,7 +30,8 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         await RunAsync(
             () =>
                 SystemFiles
-                    .ListOthers(new DirectoryInfo(directory))
+                    .ListOthers(directory)
+                    .OfType<FileInfo>()
                     .Where(file => file.Extension == ".tar")
                     .Select(file => StoredBackup.TryParse(file.Name, file.Length))
                     .OfType<StoredBackup>()
@@ -43,7 +49,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
             () =>
             {
                 // On a read-only file system, even deleting a missing file fails, which would hide the cause that Write reports.
-                if (File.Exists(PartialPath(name)))
+                if (DiskPaths.Exists(PartialPath(name)))
                 {
                     _disk.Delete(PartialPath(name));
                 }
@@ -74,10 +80,11 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
                 // The write of the newest archive may have ended between its rename and this flush.
                 _disk.FlushDirectory(directory);
                 string path = Path.Combine(directory, key);
-                if (Directory.Exists(Path.GetDirectoryName(path)))
+                if (DiskPaths.Exists(Path.GetDirectoryName(path)!))
                 {
                     _disk.Delete($"{path}.partial");
                     _disk.Delete(path);
+                    DeleteEmptyFolders(key);
                 }
             },
             stop
@@ -90,16 +97,15 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
             {
                 string path = Path.Combine(directory, key);
                 // If the mount has gone, the records must not land on the disk beneath it.
-                if (key.Split('/') is [var top, _, _, ..] && !Directory.Exists(Path.Combine(directory, top)))
+                if (key.Split('/') is [var top, _, _, ..] && !DiskPaths.Exists(Path.Combine(directory, top)))
                 {
                     throw new IOException($"'{Path.Combine(directory, top)}' no longer exists. Check the mount.");
                 }
-                _disk.CreateRoot(Path.GetDirectoryName(path)!);
                 // Deleting the key removes what a crash leaves.
                 string partial = $"{path}.partial";
                 try
                 {
-                    using (FileStream file = PrivateFile.Create(partial))
+                    using (FileStream file = CreateWithFolder(partial))
                     {
                         file.Write(content);
                         Flush(file);
@@ -121,7 +127,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
             () =>
             {
                 string path = Path.Combine(directory, key);
-                using FileStream file = File.Exists(path)
+                using FileStream file = DiskPaths.Exists(path)
                     ? PlainFiles.OpenRead(path)
                     : throw new FileNotFoundException($"There is no file '{path}'.");
                 file.Position = position + target.Length <= file.Length ? position : throw TierException.TooShort(key);
@@ -136,21 +142,10 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        var listed = new DirectoryInfo(Path.Combine(directory, folder));
-        ((string, long)[] files, DirectoryInfo[] folders) = ([], []);
-        await CallAsync(
-            () =>
-            {
-                if (listed.Exists)
-                {
-                    (files, folders) = (
-                        [.. SystemFiles.ListOthers(listed).Where(file => file.Exists).Select(file => (folder + file.Name, file.Length))],
-                        [.. listed.GetDirectories().Where(each => !SystemFiles.Contains(each.Name))]
-                    );
-                }
-            },
-            stop
-        );
+        FileSystemInfo[] entries = [];
+        await CallAsync(() => entries = [.. SystemFiles.ListOthers(Path.Combine(directory, folder))], stop);
+        IEnumerable<(string, long)> files = entries.OfType<FileInfo>().Select(file => (folder + file.Name, file.Length));
+        IEnumerable<DirectoryInfo> folders = entries.OfType<DirectoryInfo>();
         await foreach (
             (string, long) file in files
                 .ToAsyncEnumerable()
@@ -181,7 +176,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
             throw new IOException(
                 $"The directory '{directory}' is not usable. Check its owner and its mount. Under systemd, add it to ReadWritePaths in "
                     + $"the unit. Cause: {failure.Message}",
-                failure
+                failure.InnerException as UnauthorizedAccessException ?? failure
             );
         }
     }
@@ -192,6 +187,35 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
 
     private static Task RunAsync(Action work, CancellationToken stop) =>
         Task.Factory.StartNew(work, stop, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(stop);
+
+    // Any silo may delete the folder while it is empty.
+    private FileStream CreateWithFolder(string path)
+    {
+        for (int attempt = 1; ; attempt++)
+        {
+            try
+            {
+                if (!DiskPaths.Exists(Path.GetDirectoryName(path)!))
+                {
+                    _disk.CreateRoot(Path.GetDirectoryName(path)!);
+                }
+                return PrivateFile.Create(path);
+            }
+            catch (DirectoryNotFoundException) when (attempt < CreationsMax) { }
+        }
+    }
+
+    // A bucket's folder ends with its last object. Here it would stay, and every listing would open it.
+    private void DeleteEmptyFolders(string key)
+    {
+        string folder = Path.GetDirectoryName(Path.Combine(directory, key))!;
+        int depth = key.Count(each => each == '/');
+        // Nearer to the top, the neighbors may be the operator's.
+        if (depth > 0 && _disk.TryDeleteEmptyDirectory(folder) && depth > 2 && _tidied.TryAdd(Path.GetDirectoryName(folder)!, true))
+        {
+            _disk.DeleteEmptyDirectoriesIn(Path.GetDirectoryName(folder)!);
+        }
+    }
 
     private void Write(string name, Stream content)
     {

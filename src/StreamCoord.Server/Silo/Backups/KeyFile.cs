@@ -56,7 +56,7 @@ internal static class KeyFile
     public static EncryptionKey AddKey(string path)
     {
         var key = EncryptionKey.Generate();
-        bool isNew = !File.Exists(path);
+        bool isNew = !DiskPaths.Exists(path);
         if (!isNew)
         {
             Read(path);

@@ -26,7 +26,7 @@ internal static class PrivateFile
         {
             Directory.CreateDirectory(path);
         }
-        else if (!Directory.Exists(path))
+        else if (!DiskPaths.Exists(path))
         {
             // .NET gives the mode only to the last directory of a path.
             CreateDataDirectory(Path.GetDirectoryName(path)!);

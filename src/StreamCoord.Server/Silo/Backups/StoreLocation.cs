@@ -1,4 +1,5 @@
 using StreamCoord.Grains.Backups;
+using StreamCoord.Log.Storage;
 using StreamCoord.Silo.Options;
 
 namespace StreamCoord.Silo.Backups;
@@ -22,6 +23,19 @@ internal static class StoreLocation
         string.IsNullOrWhiteSpace(location) ? throw new StartRefusedException($"The {use} location is empty. Name {Forms}.")
         : location.Contains("://", StringComparison.Ordinal) || location.StartsWith("s3:", StringComparison.OrdinalIgnoreCase)
             ? BucketStore.Parse(location.Trim(), s3, use)
-        : File.Exists(location) ? throw new StartRefusedException($"The {use} location '{location}' is a file. Name a directory.")
+        : IsFile(location) ? throw new StartRefusedException($"The {use} location '{location}' is a file. Name a directory.")
         : new DirectoryStore(Path.GetFullPath(location));
+
+    private static bool IsFile(string location)
+    {
+        try
+        {
+            return DiskPaths.Exists(location) && new FileInfo(location).LinkTarget is null && !DiskPaths.IsDirectory(location);
+        }
+        catch (IOException)
+        {
+            // A mount that has failed must not keep a silo from starting. Each call of the store reports it.
+            return false;
+        }
+    }
 }

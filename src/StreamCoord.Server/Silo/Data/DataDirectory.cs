@@ -67,7 +67,7 @@ internal sealed class DataDirectory : IDisposable
     public string DatabasePath => System.IO.Path.Combine(Path, DatabaseName);
 
     /// <summary>Whether the directory belongs to a cluster without a database.</summary>
-    public bool HasQuorum => File.Exists(System.IO.Path.Combine(Path, QuorumFile.Name));
+    public bool HasQuorum => DiskPaths.Exists(System.IO.Path.Combine(Path, QuorumFile.Name));
 
     private string EndpointsPath => System.IO.Path.Combine(Path, EndpointsFileName);
 
@@ -100,7 +100,9 @@ internal sealed class DataDirectory : IDisposable
                         ?? CreateIdentity(path, node, cluster.ClusterId ?? newClusterId ?? ClusterSettings.NewClusterId())
                 );
                 directory.RemoveEndpoints();
-                SystemFiles.FinishDeletions(new DirectoryInfo(path));
+                SystemFiles.FinishDeletions(path);
+                // A crash can come between the deletion of a topic's last partition and that of its folder.
+                new PhysicalDisk().DeleteEmptyDirectoriesIn(System.IO.Path.Combine(path, LogLayout.Root));
                 return directory;
             }
             catch
@@ -115,14 +117,26 @@ internal sealed class DataDirectory : IDisposable
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
         {
-            throw new StartRefusedException(
-                $"The data directory '{path}' cannot be used: {failure.Message} Set StreamCoord:DataDirectory to a writable directory."
-            );
+            throw Unusable(path, failure);
         }
     }
 
     /// <summary>Whether a silo has already initialized the directory.</summary>
-    public static bool HasIdentity(NodeOptions node) => File.Exists(System.IO.Path.Combine(node.DataDirectory, IdentityFileName));
+    public static bool HasIdentity(NodeOptions node) => Contains(node.DataDirectory, IdentityFileName);
+
+    /// <summary>Looks for a file in a directory that is not open yet.</summary>
+    /// <exception cref="StartRefusedException">The directory cannot be read.</exception>
+    public static bool Contains(string path, string name)
+    {
+        try
+        {
+            return DiskPaths.Exists(System.IO.Path.Combine(path, name));
+        }
+        catch (IOException failure)
+        {
+            throw Unusable(path, failure);
+        }
+    }
 
     /// <summary>Writes the name and host:port of each listener for other programs to read.</summary>
     public void WriteEndpoints(Dictionary<string, string> endpoints) =>
@@ -140,7 +154,7 @@ internal sealed class DataDirectory : IDisposable
     public void Retire(string name)
     {
         string file = System.IO.Path.Combine(Path, name);
-        if (File.Exists(file))
+        if (DiskPaths.Exists(file))
         {
             var disk = new PhysicalDisk();
             disk.Rename(file, file + SqliteToPostgresMigration.MovedSuffix);
@@ -149,6 +163,9 @@ internal sealed class DataDirectory : IDisposable
     }
 
     public void Dispose() => _lock.Dispose();
+
+    private static StartRefusedException Unusable(string path, Exception failure) =>
+        new($"The data directory '{path}' cannot be used: {failure.Message} Set StreamCoord:DataDirectory to a writable directory.");
 
     // Check early, or a full disk would stop the silo after it had joined the cluster.
     private static void CheckRoom(string path, long roomBytes)
@@ -176,7 +193,7 @@ internal sealed class DataDirectory : IDisposable
     private static void CheckFormat(string path)
     {
         string file = System.IO.Path.Combine(path, FormatFileName);
-        if (!File.Exists(file))
+        if (!DiskPaths.Exists(file))
         {
             return;
         }
@@ -195,7 +212,7 @@ internal sealed class DataDirectory : IDisposable
                     + "or restore a backup from before the upgrade into an empty directory."
             );
         }
-        if (LogLayout.WalFileNamesOf(version).FirstOrDefault(name => !File.Exists(System.IO.Path.Combine(path, name))) is { } missing)
+        if (LogLayout.WalFileNamesOf(version).FirstOrDefault(name => !DiskPaths.Exists(System.IO.Path.Combine(path, name))) is { } missing)
         {
             throw new StartRefusedException(
                 $"The data directory '{path}' has format version {version}, but its write-ahead log '{missing}' is missing. "
@@ -207,7 +224,7 @@ internal sealed class DataDirectory : IDisposable
     private static DirectoryIdentity? ReadIdentity(string path, NodeOptions node, ClusterSettings cluster)
     {
         string file = System.IO.Path.Combine(path, IdentityFileName);
-        if (!File.Exists(file))
+        if (!DiskPaths.Exists(file))
         {
             return null;
         }
@@ -242,12 +259,12 @@ internal sealed class DataDirectory : IDisposable
 
     private static DirectoryIdentity CreateIdentity(string path, NodeOptions node, string clusterId)
     {
-        bool isRestored = File.Exists(System.IO.Path.Combine(path, RestoredBackup.FileName));
-        string? foreign = Directory
-            .EnumerateFileSystemEntries(path)
-            .Select(System.IO.Path.GetFileName)
+        bool isRestored = DiskPaths.Exists(System.IO.Path.Combine(path, RestoredBackup.FileName));
+        string? foreign = DiskPaths
+            .List(path)
+            .Select(entry => entry.Name)
             .FirstOrDefault(name =>
-                !SystemFiles.Contains(name!) && !HarmlessNames.Contains(name!) && !(isRestored && RestoredNames.Contains(name!))
+                !SystemFiles.Contains(name) && !HarmlessNames.Contains(name) && !(isRestored && RestoredNames.Contains(name))
             );
         if (foreign is not null)
         {

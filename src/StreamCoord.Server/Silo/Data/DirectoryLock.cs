@@ -68,7 +68,7 @@ internal sealed class DirectoryLock : IDisposable
     private static StartRefusedException InUse(string directory)
     {
         string holder = Path.Combine(directory, HolderFileName);
-        string who = File.Exists(holder) ? PlainFiles.ReadText(holder).Trim() : "another process";
+        string who = DiskPaths.Exists(holder) ? PlainFiles.ReadText(holder).Trim() : "another process";
         return new StartRefusedException(
             $"The data directory '{directory}' is in use by {who}. "
                 + "Stop that process, or set StreamCoord:DataDirectory to another directory."

@@ -21,7 +21,7 @@ internal static class RecoveryRequest
     }
 
     public static IReadOnlyList<NodeId>? Find(string directory) =>
-        Path.Combine(directory, FileName) is var path && File.Exists(path) ? NodeList.Parse(PlainFiles.ReadText(path).Trim()) : null;
+        Path.Combine(directory, FileName) is var path && DiskPaths.Exists(path) ? NodeList.Parse(PlainFiles.ReadText(path).Trim()) : null;
 
     /// <summary>Returns when the request was made, in milliseconds since 1970.</summary>
     public static long ReadTimeMs(string directory) =>

@@ -89,7 +89,7 @@ internal static class ClusterEntry
                 await recovery.DiscardUnknownAsync(directory.Path, known);
             }
             await recovery.CheckAsync(directory.Identity.Replica, known);
-            if (DivergenceMark.PathIn(directory.Path) is var mark && File.Exists(mark))
+            if (DivergenceMark.PathIn(directory.Path) is var mark && DiskPaths.Exists(mark))
             {
                 new PhysicalDisk().Delete(mark);
             }

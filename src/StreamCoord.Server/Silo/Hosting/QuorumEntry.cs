@@ -224,7 +224,7 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
         }
         var disk = new PhysicalDisk();
         QuorumFile.DeleteCompanions(disk, Path);
-        if (System.IO.Path.Combine(Path, ReplacedName) is var replaced && File.Exists(replaced))
+        if (System.IO.Path.Combine(Path, ReplacedName) is var replaced && DiskPaths.Exists(replaced))
         {
             disk.Rename(replaced, System.IO.Path.Combine(Path, QuorumFile.Name));
             disk.FlushDirectory(Path);
@@ -295,8 +295,8 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
     private Origin OriginOf(DataDirectory? directory) =>
         directory is null ? Origin.Empty
         : KnownLeadership.Exists(Path) ? (_options.Cluster.MoveTo == ClusterMove.Quorum ? Origin.Database : Origin.Cluster)
-        : File.Exists(directory.DatabasePath) || RestoredBackup.Find(Path) is not null ? Origin.Standalone
-        : Directory.Exists(System.IO.Path.Combine(Path, Log.LogLayout.Root)) ? Origin.Cluster
+        : DiskPaths.Exists(directory.DatabasePath) || RestoredBackup.Find(Path) is not null ? Origin.Standalone
+        : DiskPaths.Exists(System.IO.Path.Combine(Path, Log.LogLayout.Root)) ? Origin.Cluster
         : Origin.Empty;
 
     private async Task<StoreState> ReadFirstStateAsync(Origin origin) =>

@@ -169,7 +169,7 @@ internal static class SiloApplication
         return new BrokerSetup([
             resources.Store,
             new DirectoryBirth(new PhysicalDisk().FindBirthTime(directory), options.Cluster.IsStandalone),
-            new LocalTables(new DirectoryStore(tables), options.Cluster.IsStandalone, Directory.Exists(tables)),
+            new LocalTables(new DirectoryStore(tables), options.Cluster.IsStandalone, DiskPaths.Exists(tables)),
             new KerberosInitiatorFactory((keys, principal) => new GssInitiator(keys, principal)),
             resources.Encryption,
             resources.Tier,

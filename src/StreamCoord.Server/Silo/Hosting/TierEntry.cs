@@ -28,7 +28,7 @@ internal static class TierEntry
     public static async Task<TierSetup?> EnterAsync(TierSettings? settings, string dataDirectory, bool hasKeys, CancellationToken stop)
     {
         string path = Path.Combine(dataDirectory, FileName);
-        string? stored = File.Exists(path) ? Encoding.UTF8.GetString(await PlainFiles.ReadBytesAsync(path)).Trim() : null;
+        string? stored = DiskPaths.Exists(path) ? Encoding.UTF8.GetString(await PlainFiles.ReadBytesAsync(path)).Trim() : null;
         (string? used, string note) = (stored?.Replace(EncryptedNote, "", StringComparison.Ordinal), hasKeys ? EncryptedNote : "");
         BackupManifest? restoring = RestoredBackup.Find(dataDirectory)?.Manifest;
         if (settings is null)
@@ -92,7 +92,12 @@ internal static class TierEntry
                 || failure is StoreRefusedException
                 || failure.InnerException
                     is UnauthorizedAccessException
-                        or AmazonS3Exception { StatusCode: < HttpStatusCode.RequestTimeout }
+                        // Ceph and Amazon S3 also use 400 and 403 for states that pass, with the right key and bucket.
+                        or AmazonS3Exception
+                        {
+                            StatusCode: < HttpStatusCode.RequestTimeout,
+                            ErrorCode: not ("QuotaExceeded" or "UserSuspended" or "RequestTimeTooSkewed" or "RequestTimeout"),
+                        }
             )
             {
                 throw new StartRefusedException($"The tier '{settings.Location}' cannot be used. {failure.Message}");

@@ -1,3 +1,4 @@
+using StreamCoord.Log.Storage;
 using static StreamCoord.Silo.Options.OptionNames;
 
 namespace StreamCoord.Silo.Options;
@@ -10,7 +11,9 @@ internal static class ConfigurationSources
     /// <exception cref="StartRefusedException">A file is missing or invalid, or a key is misspelt or misplaced.</exception>
     public static IConfiguration Read(IReadOnlyDictionary<string, string?> arguments)
     {
-        IEnumerable<string> files = arguments.GetValueOrDefault(Flag.ConfigKey) is { } named ? [named] : DefaultFiles.Where(File.Exists);
+        IEnumerable<string> files = arguments.GetValueOrDefault(Flag.ConfigKey) is { } named
+            ? [named]
+            : DefaultFiles.Where(DiskPaths.Exists);
         (string Name, SourceKind Kind, IConfiguration Settings)[] sources =
         [
             .. files.Select(file => (file, KindOf(file), ConfigurationFile.Read(file))),

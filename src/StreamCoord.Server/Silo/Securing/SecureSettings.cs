@@ -89,7 +89,7 @@ internal sealed class SecureSettings
             configuration.GetSection(OptionNames.Root),
             NodeOptions.Read(settings).DataDirectory
         );
-        if (!Read(settings).MayUseSecuredData && File.Exists(Path.Combine(data, MarkerName)))
+        if (DataDirectory.Contains(data, MarkerName) && !Read(settings).MayUseSecuredData)
         {
             throw RefuseOpening($"The data directory '{data}' was secured");
         }
@@ -169,7 +169,7 @@ internal sealed class SecureSettings
         {
             new PhysicalDisk().Delete(marker);
         }
-        else if (!File.Exists(marker))
+        else if (!DiskPaths.Exists(marker))
         {
             AtomicFile.Write(marker, "This directory starts only with --secure.\n"u8);
         }
@@ -216,13 +216,14 @@ internal sealed class SecureSettings
         bool usesSecret = ownsOrleans || settings.Choice(OrleansSettings.QuorumKey, OrleansSecurity.Plaintext) != OrleansSecurity.Plaintext;
         bool needsSecret = !isStandalone && usesSecret && settings.Text("Orleans:ClusterSecret") is null;
         bool needsAdministrator = settings.Text(SuperUsersKey) is null;
-        if ((needsSecret || needsAdministrator || settings.Text("Tls:CertificatePath") is null) && !Directory.Exists(files.Root))
+        if ((needsSecret || needsAdministrator || settings.Text("Tls:CertificatePath") is null) && !DiskPaths.Exists(files.Root))
         {
             string data = NodeOptions.Read(settings).DataDirectory;
             bool namesOldFiles =
-                File.Exists(Path.Combine(data, RestoredBackup.FileName)) && files.Root != Path.Combine(data, SecurityFiles.DefaultName);
+                DiskPaths.Exists(Path.Combine(data, RestoredBackup.FileName))
+                && files.Root != Path.Combine(data, SecurityFiles.DefaultName);
             // A new CA would lock out all clients, and the files may only be on a volume that is not mounted.
-            if (!isStandalone || namesOldFiles || File.Exists(Path.Combine(data, MarkerName)))
+            if (!isStandalone || namesOldFiles || DiskPaths.Exists(Path.Combine(data, MarkerName)))
             {
                 throw new StartRefusedException(
                     $"There are no security files in '{files.Root}'. Set StreamCoord:{DirectoryKey} to their directory. "
