@@ -1,6 +1,8 @@
 using System.Formats.Tar;
 using System.Text.Json;
 using System.Text.RegularExpressions;
+using Amazon.S3;
+using Amazon.S3.Model;
 using Azure.Storage.Blobs;
 using Microsoft.Extensions.DependencyInjection;
 using Orleans.Storage;
@@ -126,6 +128,9 @@ public sealed class IncrementalBackupTests : IDisposable
         File.Delete(hold);
         await BackUpAsync(site);
         Assert.Empty(LargeObjects());
+        Assert.DoesNotContain(Directory.GetDirectories(Target, "*", SearchOption.AllDirectories), folder =>
+            Directory.GetFileSystemEntries(folder) is []
+        );
         await ToolAsync($"backups verify {Target} --all");
     }
 
@@ -247,9 +252,7 @@ public sealed class IncrementalBackupTests : IDisposable
         await restored.WriteAsync("orders", "c");
         Assert.Equal("0:a 1:b 2:c", await restored.QueryAsync("orders"));
         string original = Path.GetFileName(Directory.GetDirectories(_files.Combine("data/tables")).Single());
-        await Poll.UntilAsync(() =>
-            Directory.GetFiles(_files.Combine($"restored/tables/{original}"), "*", SearchOption.AllDirectories) is []
-        );
+        await Poll.UntilAsync(() => !Directory.Exists(_files.Combine($"restored/tables/{original}")));
     }
 
     [Fact, RunsIn(TestTier.Soak)]
@@ -306,6 +309,75 @@ public sealed class IncrementalBackupTests : IDisposable
     }
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task ALockedBackup_IsWhole_UntilItsManifestsLockEnds()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        await using S3Server s3 = await S3Server.StartAsync();
+        using var bucket = new AmazonS3Client(
+            s3.Settings["Backup:S3:AccessKeyId"],
+            s3.Settings["Backup:S3:SecretAccessKey"],
+            new AmazonS3Config { ServiceURL = s3.Settings["Backup:S3:Endpoint"], ForcePathStyle = true }
+        );
+        await bucket.PutBucketAsync(new PutBucketRequest { BucketName = "locked", ObjectLockEnabledForBucket = true }, Stop);
+        await LockNewObjectsAsync(days: 20);
+        await using var link = new FaultyLink(s3.Settings["Backup:S3:Endpoint"]);
+        string config = await UseAsync("s3://locked", new(s3.Settings) { ["Backup:S3:Endpoint"] = link.Url });
+        await using (Site site = await StartAsync())
+        {
+            await site.RunAsync("topics create orders");
+            await site.WriteAsync("orders", "a");
+            await BackUpAsync(site);
+            // The server's clock cannot be set, so the later uploads get a longer lock instead.
+            await LockNewObjectsAsync(days: 60);
+            link.Refusal = request => request.Contains("?retention") ? (403, "AccessDenied") : null;
+            await site.WriteAsync("orders", "b");
+            await BackUpAsync(site);
+            await Poll.ForAsync(() => site.TryAsync("problems"), found => found.Out.Contains("s3:PutObjectRetention"));
+
+            link.Refusal = _ => null;
+            await BackUpAsync(site);
+            await Poll.ForAsync(() => site.TryAsync("problems"), found => !found.Out.Contains("s3:PutObjectRetention"));
+            int earlier = link.Requests.Count();
+            await site.WriteAsync("orders", "c");
+            await BackUpAsync(site);
+            Assert.All(link.Requests.Skip(earlier).Where(request => request.Contains("?retention")), request =>
+                Assert.Matches($"^PUT [^ ]*-{_number}-0-", request)
+            );
+        }
+
+        // All that is unlocked before the newest manifest is destroyed.
+        List<S3Object> stored = (await bucket.ListObjectsV2Async(new() { BucketName = "locked" }, Stop)).S3Objects;
+        string newest = stored.Select(each => each.Key).Last(key => key.EndsWith(".tar", StringComparison.Ordinal));
+        DateTime until = (await bucket.GetObjectMetadataAsync("locked", newest, Stop)).ObjectLockRetainUntilDate!.Value;
+        foreach (string key in stored.Select(each => each.Key))
+        {
+            if ((await bucket.GetObjectMetadataAsync("locked", key, Stop)).ObjectLockRetainUntilDate < until)
+            {
+                await bucket.DeleteObjectAsync("locked", key, Stop);
+            }
+        }
+        await using Site restored = await RestoreAsync($"s3://locked --config {config}");
+        Assert.Equal("0:a 1:b 2:c", await restored.ReadAsync("orders"));
+
+        Task LockNewObjectsAsync(int days) =>
+            bucket.PutObjectLockConfigurationAsync(
+                new()
+                {
+                    BucketName = "locked",
+                    ObjectLockConfiguration = new()
+                    {
+                        ObjectLockEnabled = ObjectLockEnabled.Enabled,
+                        Rule = new()
+                        {
+                            DefaultRetention = new() { Days = days, Mode = ObjectLockRetentionMode.Compliance },
+                        },
+                    },
+                },
+                Stop
+            );
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AContainer_HoldsThem()
     {
         await using AzureServer azure = await AzureServer.StartAsync();
@@ -346,12 +418,19 @@ public sealed class IncrementalBackupTests : IDisposable
 
     private static async Task ToolAsync(string line) => (await Tool.RunAsync(line.Split(' '))).Done();
 
-    private async Task BackUpToAsync(string target, Dictionary<string, string> store)
+    // Returns the path of a file with the same options, for the tool.
+    private async Task<string> UseAsync(string target, Dictionary<string, string> store)
     {
         string config = _files.Combine("config.json");
         await File.WriteAllTextAsync(config, JsonSerializer.Serialize(new { StreamCoord = store }), Stop);
         store.ToList().ForEach(each => _settings[each.Key] = each.Value);
         _settings["Backup:Target"] = target;
+        return config;
+    }
+
+    private async Task BackUpToAsync(string target, Dictionary<string, string> store)
+    {
+        string config = await UseAsync(target, store);
         await using Site site = await StartAsync();
         await site.RunAsync("topics create orders");
         foreach (string value in (string[])["a", "b", "c"])
@@ -360,6 +439,7 @@ public sealed class IncrementalBackupTests : IDisposable
             await BackUpAsync(site);
         }
         await ToolAsync($"backups verify {target} --all --config {config}");
+        Assert.Contains("\"lock_failure\":null", await site.RunAsync("znodes get /streamcoord/backup_schedule"));
         await using Site restored = await RestoreAsync($"{target} --config {config}");
         Assert.Equal("0:a 1:b 2:c", await restored.ReadAsync("orders"));
     }

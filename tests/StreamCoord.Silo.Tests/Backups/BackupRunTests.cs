@@ -286,6 +286,44 @@ public sealed class BackupRunTests : IDisposable
     }
 
     [Fact]
+    public async Task ArchivesInAnArchiveClass_Expire_UnlessTheirKeyIsMissing()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        await using S3Server s3 = await S3Server.StartAsync();
+        string[] cold = [];
+        await using var link = new FaultyLink(s3.Settings["Backup:S3:Endpoint"])
+        {
+            Refusal = request =>
+                cold.Any(name => request.StartsWith($"GET /backups/{name}", StringComparison.Ordinal)) ? (403, "InvalidObjectState") : null,
+        };
+        _settings = Read("s3://backups", new(s3.Settings) { ["Backup:S3:Endpoint"] = link.Url });
+        (var right, var wrong) = (EncryptionKey.Generate(), EncryptionKey.Generate());
+        _keys = new(new([right], []));
+        for (int i = 0; i < 3; i++)
+        {
+            await RunAsync();
+            await WaitAYearAsync();
+        }
+        Assert.Equal(2, cold.Length);
+
+        _keys = new(new([wrong], []));
+        await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync());
+        Assert.Contains($"needs the key {right.Id}", _progress.Error, StringComparison.Ordinal);
+        await WaitAYearAsync();
+        Assert.Equal(3, cold.Length);
+
+        _keys = new(new([right, wrong], []));
+        await RunAsync();
+        Assert.Equal([4, 5], (await _settings.Target.ListAsync(Cancelled)).Select(backup => backup.Number));
+
+        async Task WaitAYearAsync()
+        {
+            _clock.Set(Year);
+            cold = [.. (await _settings.Target.ListAsync(Cancelled)).Select(backup => backup.Name)];
+        }
+    }
+
+    [Fact]
     public async Task ABucket_GetsEqualParts_AndMayAnswer404ToADeletion()
     {
         Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);

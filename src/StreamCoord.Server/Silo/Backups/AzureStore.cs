@@ -11,7 +11,7 @@ using StreamCoord.Log.Tiering;
 namespace StreamCoord.Silo.Backups;
 
 /// <summary>A container of Azure Blob Storage. An archive's upload holds one block. Failures are <see cref="IOException"/>s.</summary>
-internal sealed class AzureStore(BlobContainerClient container, string prefix) : IBackupStore
+internal sealed class AzureStore(BlobContainerClient container, string prefix) : IBackupStore, IObjectLocks
 {
     private const int BlocksMax = 50_000;
     private const int BlockBytesMin = 8 * 1024 * 1024;
@@ -116,6 +116,27 @@ internal sealed class AzureStore(BlobContainerClient container, string prefix) :
         }
     }
 
+    /// <inheritdoc/>
+    public async Task<ObjectLock?> FindLockAsync(string key, CancellationToken stop)
+    {
+        BlobProperties? found = null;
+        await CallAsync(key, async () => found = await BlobOf(key).GetPropertiesAsync(cancellationToken: stop), stop);
+        return found!.ImmutabilityPolicy is { ExpiresOn: { } until } policy
+            ? new(until, policy.PolicyMode == BlobImmutabilityPolicyMode.Locked)
+            : null;
+    }
+
+    /// <inheritdoc/>
+    public Task LockAsync(string key, ObjectLock wanted, CancellationToken stop)
+    {
+        var policy = new BlobImmutabilityPolicy
+        {
+            ExpiresOn = wanted.Until,
+            PolicyMode = wanted.IsStrict ? BlobImmutabilityPolicyMode.Locked : BlobImmutabilityPolicyMode.Unlocked,
+        };
+        return CallAsync(key, () => BlobOf(key).SetImmutabilityPolicyAsync(policy, cancellationToken: stop), stop);
+    }
+
     // Azure has no abort, but committing or deleting a blob discards its other blocks. The conditions spare a complete archive.
     private static async Task DiscardBlocksAsync(BlockBlobClient blob, CancellationToken stop)
     {
@@ -190,6 +211,7 @@ internal sealed class AzureStore(BlobContainerClient container, string prefix) :
             throw refusal switch
             {
                 { ErrorCode: "BlobNotFound" } => new FileNotFoundException($"The container '{container.Name}' has no '{prefix}{key}'."),
+                { ErrorCode: "BlobArchived" or "BlobBeingRehydrated" } => new ColdObjectException(message, refusal),
                 { Status: StatusCodes.Status416RangeNotSatisfiable } => TierException.TooShort(key),
                 { Status: < StatusCodes.Status408RequestTimeout } => new StoreRefusedException(message, refusal),
                 _ => new IOException(message, refusal),

@@ -15,7 +15,9 @@ using StreamCoord.Silo.Options;
 namespace StreamCoord.Silo.Backups;
 
 /// <summary>An S3 bucket. An archive's upload holds one part in memory. Failures are <see cref="IOException"/>s.</summary>
-internal sealed partial class BucketStore(IAmazonS3 client, string bucket, string prefix, TimeSpan stallTimeout) : IBackupStore
+internal sealed partial class BucketStore(IAmazonS3 client, string bucket, string prefix, TimeSpan stallTimeout)
+    : IBackupStore,
+        IObjectLocks
 {
     private const int PartsMax = 10_000;
     private const int PartBytesMin = 8 * 1024 * 1024;
@@ -66,12 +68,11 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
         (int)BitOperations.RoundUpToPowerOf2((ulong)Math.Clamp(expectedBytes / (PartsMax / 4), PartBytesMin, PartBytesMax));
 
     /// <inheritdoc/>
-    public async Task<IReadOnlyList<StoredBackup>> ListAsync(CancellationToken stop)
-    {
-        var request = new ListObjectsV2Request { BucketName = bucket, Prefix = prefix + StoredBackup.Prefix };
-        List<S3Object> found = await CallAsync(client.Paginators.ListObjectsV2(request).S3Objects.ToListAsync(stop).AsTask(), stop);
-        return [.. found.Select(entry => StoredBackup.TryParse(entry.Key[prefix.Length..], entry.Size ?? 0)).OfType<StoredBackup>()];
-    }
+    public async Task<IReadOnlyList<StoredBackup>> ListAsync(CancellationToken stop) =>
+        await ListFolderAsync(StoredBackup.Prefix, stop)
+            .Select(entry => StoredBackup.TryParse(entry.Key, entry.SizeBytes))
+            .OfType<StoredBackup>()
+            .ToListAsync(stop);
 
     /// <inheritdoc/>
     public async Task WriteAsync(string name, Stream content, long expectedBytes, CancellationToken stop)
@@ -208,12 +209,55 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
                 AwaitProgressAsync(token => client.ListObjectsV2Async(request, token), stop),
                 stop
             );
+            // The SDK takes any other page, such as a proxy's, for an empty listing.
+            if (page is { Name: null, IsTruncated: null } or { IsTruncated: true, NextContinuationToken: null or "" })
+            {
+                throw new IOException($"The bucket '{bucket}' sent an incomplete listing. Check the endpoint, which needs ListObjectsV2.");
+            }
             foreach (S3Object entry in page.S3Objects ?? [])
             {
                 yield return (entry.Key[prefix.Length..], entry.Size ?? 0);
             }
             request.ContinuationToken = page.IsTruncated == true ? page.NextContinuationToken : null;
         } while (request.ContinuationToken is not null);
+    }
+
+    /// <inheritdoc/>
+    public async Task<ObjectLock?> FindLockAsync(string key, CancellationToken stop)
+    {
+        GetObjectMetadataResponse head;
+        try
+        {
+            head = await CallAsync(AwaitProgressAsync(token => client.GetObjectMetadataAsync(bucket, prefix + key, token), stop), stop);
+        }
+        catch (IOException failure) when (failure.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotFound })
+        {
+            // The response to HEAD has no code that tells a missing object from a missing bucket.
+            await GetAsync(key, 0, new byte[1], stop);
+            throw;
+        }
+        if (head.ObjectLockRetainUntilDate is { } until)
+        {
+            return new(until.ToUniversalTime(), head.ObjectLockMode == ObjectLockMode.Compliance);
+        }
+        // Without s3:GetObjectRetention, the response only omits the lock. Only a bucket with versions can have one.
+        return head.VersionId is null or "null" ? null : await ReadRetentionAsync(key, stop);
+    }
+
+    /// <inheritdoc/>
+    public Task LockAsync(string key, ObjectLock wanted, CancellationToken stop)
+    {
+        var request = new PutObjectRetentionRequest
+        {
+            BucketName = bucket,
+            Key = prefix + key,
+            Retention = new()
+            {
+                Mode = wanted.IsStrict ? ObjectLockRetentionMode.Compliance : ObjectLockRetentionMode.Governance,
+                RetainUntilDate = wanted.Until.UtcDateTime,
+            },
+        };
+        return CallAsync(AwaitProgressAsync(token => client.PutObjectRetentionAsync(request, token), stop), stop);
     }
 
     // A bucket with Object Lock requires a checksum, and this is the one that all S3-compatible servers accept.
@@ -228,10 +272,38 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
         {
             await removal;
         }
-        catch (IOException failure)
-            when (failure.InnerException is AmazonS3Exception { StatusCode: HttpStatusCode.NotFound, ErrorCode: not "NoSuchBucket" })
+        catch (IOException failure) when (failure.InnerException is AmazonS3Exception { ErrorCode: "NoSuchKey" or "NoSuchUpload" })
         {
             // It is gone.
+        }
+    }
+
+    private async Task<ObjectLock?> ReadRetentionAsync(string key, CancellationToken stop)
+    {
+        try
+        {
+            var request = new GetObjectRetentionRequest { BucketName = bucket, Key = prefix + key };
+            GetObjectRetentionResponse found = await CallAsync(
+                AwaitProgressAsync(token => client.GetObjectRetentionAsync(request, token), stop),
+                stop
+            );
+            return found.Retention is { RetainUntilDate: { } until } retention
+                ? new(until.ToUniversalTime(), retention.Mode == ObjectLockRetentionMode.Compliance)
+                : null;
+        }
+        catch (IOException failure)
+            when (failure.InnerException
+                    is AmazonS3Exception
+                    {
+                        ErrorCode: "NoSuchObjectLockConfiguration"
+                            or "ObjectLockConfigurationNotFoundError"
+                            or "InvalidRequest"
+                            or "NotImplemented"
+                    }
+            )
+        {
+            // The object, the bucket or the server has no locks.
+            return null;
         }
     }
 
@@ -378,6 +450,10 @@ internal sealed partial class BucketStore(IAmazonS3 client, string bucket, strin
         try
         {
             return await call;
+        }
+        catch (AmazonS3Exception cold) when (cold.ErrorCode == "InvalidObjectState")
+        {
+            throw new ColdObjectException($"The bucket '{bucket}' has moved the object to an archive class. Restore it there first.", cold);
         }
         catch (AmazonS3Exception refusal) when (refusal.ErrorCode is not null)
         {

@@ -161,7 +161,7 @@ internal sealed partial class BackupReader(IBackupStore store, string name)
         }
         catch (Exception failure)
         {
-            bool isKept = failure is OperationCanceledException or MissingKeyException or InvalidDataException;
+            bool isKept = failure is OperationCanceledException or MissingKeyException or ColdObjectException or InvalidDataException;
             await writer.CompleteAsync(isKept ? failure : new IOException(failure.Message));
         }
     }

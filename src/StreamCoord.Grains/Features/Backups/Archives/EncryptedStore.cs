@@ -42,11 +42,27 @@ internal sealed class EncryptedStore : EncryptedObjects, IBackupStore
         );
 
     /// <summary>Describes the first of the archives whose key is missing, or returns null.</summary>
-    public async Task<string?> FindMissingKeyAsync(IEnumerable<StoredBackup> archives, CancellationToken stop)
+    /// <param name="archives">The archives.</param>
+    /// <param name="lastUses">For each key, the number of the newest archive that has it. It decides for those in an archive class.</param>
+    /// <param name="stop">Cancels the reads.</param>
+    public async Task<string?> FindMissingKeyAsync(
+        IEnumerable<StoredBackup> archives,
+        IReadOnlyDictionary<string, long>? lastUses,
+        CancellationToken stop
+    )
     {
         foreach (StoredBackup archive in archives)
         {
-            if (await FindKeyIdAsync(archive.Name, stop) is { } id && Keys.Ring.Lacks(id))
+            string? id;
+            try
+            {
+                id = await FindKeyIdAsync(archive.Name, stop);
+            }
+            catch (ColdObjectException)
+            {
+                id = lastUses?.FirstOrDefault(use => use.Value >= archive.Number && Keys.Ring.Lacks(use.Key)).Key;
+            }
+            if (id is not null && Keys.Ring.Lacks(id))
             {
                 return $"{archive.Name} needs the key {id}. Add it to Backup:KeyFile or, if it is lost, the line 'abandon {id}'.";
             }

@@ -29,6 +29,12 @@ internal sealed record IncrementalProgress
     /// <summary>The last object that was found to be lost and could not be uploaded again, while a kept backup needs it.</summary>
     public LostObject? Lost { get; init; }
 
+    /// <summary>How far the locks of the objects follow those of the manifests; null on a target that cannot have locks.</summary>
+    public LockedBackups? Locked { get; init; }
+
+    /// <summary>Why the objects of the next backup after those could not be locked, or null.</summary>
+    public string? LockFailure { get; init; }
+
     public IncrementalProgress With(IEnumerable<StoredBackup> listed) =>
         this with
         {
@@ -63,6 +69,9 @@ internal sealed record BackupDraft(long Number, string? Base, StoredBytes Conten
 
 /// <summary>A <see cref="ListedObject.Owner"/>, and an offset in it.</summary>
 internal sealed record CheckPosition(string Owner, long Offset);
+
+/// <summary>The last backup whose objects are locked for long enough, and the lock that they all have at least, if any.</summary>
+internal sealed record LockedBackups(long Number, ObjectLock? Lock);
 
 /// <summary>What is lost, and the backups that need it.</summary>
 internal sealed record LostObject(string Message, BackupRange Backups);

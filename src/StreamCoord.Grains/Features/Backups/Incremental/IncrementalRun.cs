@@ -45,6 +45,28 @@ internal sealed class IncrementalRun(IncrementalBackups shared, IBackupStore sto
     /// <summary>The backup that a damaged one extended becomes the base again, if that was this cluster's.</summary>
     public void NoteDamaged(string? verified) => Progress = Progress with { Base = verified };
 
+    /// <summary>Locks the objects of the verified backups that are new. After a failure, the next run continues.</summary>
+    public async Task LockAsync(IReadOnlyList<StoredBackup> listed, CancellationToken stop)
+    {
+        if (_settings.Target is not IObjectLocks locks)
+        {
+            return;
+        }
+        var extension = new LockExtension(store, locks, shared.Target.Objects, shared.Time);
+        foreach (StoredBackup backup in listed.Where(each => each.Number > (Progress.Locked?.Number ?? 0)).OrderBy(each => each.Number))
+        {
+            try
+            {
+                Progress = Progress with { Locked = await extension.RunAsync(backup, Progress.Locked, stop), LockFailure = null };
+            }
+            catch (IOException failure)
+            {
+                Progress = Progress with { LockFailure = $"{backup.Name}: {failure.Message.ReplaceLineEndings(" ")}" };
+                return;
+            }
+        }
+    }
+
     /// <summary>Returns the listed backups that have expired and are not being restored, newest first.</summary>
     public async Task<StoredBackup[]> ExpireAsync(IReadOnlyList<StoredBackup> listed, CancellationToken stop)
     {

@@ -92,7 +92,7 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
             return await read();
         }
         catch (Exception failure)
-            when (failure is InvalidDataException or MissingKeyException or TierException { IsDamage: true }
+            when (failure is InvalidDataException or MissingKeyException or ColdObjectException or TierException { IsDamage: true }
                 || failure.InnerException is MissingKeyException
             )
         {
@@ -149,6 +149,11 @@ internal sealed class IncrementalUpload(IncrementalBackups shared, IncrementalRu
         if (!isRepaired)
         {
             _draft.Forget(lost.Owner);
+        }
+        else if (run.Progress.Locked is { } locked)
+        {
+            // The new upload has only the target's own lock.
+            run.Progress = run.Progress with { Locked = locked with { Lock = null } };
         }
         StoredBackup[] needing = [.. listed.Where(each => each.Number >= BackupKeys.NumberOf(lost.Key)).Reverse()];
         if (needing is [var first, ..])

@@ -22,6 +22,7 @@ internal sealed class ObjectSweep(IBackupStore store, BackupObjects objects, str
             .ListFolderAsync($"{BackupCopies.FolderOf(series)}/", stop)
             .Select(each => (each.Key, Number: BackupKeys.NumberOf(each.Key) ?? 0))
             .ToListAsync(stop);
+        IOException? cold = null;
         foreach ((long previous, long number) in numbers.Prepend(0).Zip(numbers))
         {
             // What a missing backup needs is unknown. Its objects go when it expires.
@@ -31,12 +32,25 @@ internal sealed class ObjectSweep(IBackupStore store, BackupObjects objects, str
                 [
                     .. stored.Where(each => previous < each.Number && each.Number <= number).Select(each => each.Key),
                 ];
-                await (unused.Count == 0 ? Task.CompletedTask : RemoveNeededAsync(unused, next, previous, stop));
+                try
+                {
+                    await (unused.Count == 0 ? Task.CompletedTask : RemoveNeededAsync(unused, next, previous, stop));
+                }
+                catch (ColdObjectException failure)
+                {
+                    // What it needs is unknown, but the later backups may be readable.
+                    cold ??= new IOException($"{next.Name} cannot be read. {failure.Message}");
+                    continue;
+                }
                 foreach (string[] some in unused.Order(StringComparer.Ordinal).Chunk(DeletionsMax))
                 {
                     await Task.WhenAll(some.Select(key => objects.DeleteAsync(key, stop)));
                 }
             }
+        }
+        if (cold is not null)
+        {
+            throw cold;
         }
     }
 

@@ -22,7 +22,7 @@ internal sealed class TargetObjects(BackupSettings settings, TimeProvider time, 
             {
                 await settings.Target.GetAsync(marker, 0, new byte[1], stop);
             }
-            catch (Exception failure) when (failure is FileNotFoundException or TierException { IsDamage: true })
+            catch (Exception failure) when (failure is FileNotFoundException or ColdObjectException or TierException { IsDamage: true })
             {
                 await settings.Target.PutAsync(marker, "The cluster's backups need this folder.\n"u8.ToArray(), stop);
             }

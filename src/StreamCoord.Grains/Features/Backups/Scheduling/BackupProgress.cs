@@ -37,12 +37,23 @@ internal sealed record BackupProgress(
     [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
     public bool NeedsOldFolder { get; init; }
 
+    /// <summary>For each encryption key, the number of the newest verified archive that has it. Null if none is encrypted.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public IReadOnlyDictionary<string, long>? KeyUses { get; init; }
+
     /// <summary>Null unless the series has had incremental backups.</summary>
     public IncrementalProgress? Incremental { get; init; }
 
     /// <summary>Begins a series of archives that no other cluster has.</summary>
     public static BackupProgress NewSeries(string clusterId) =>
         new() { Series = $"{clusterId}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}" };
+
+    /// <summary>Notes an archive's key, and forgets the keys that only archives before the oldest one had.</summary>
+    public BackupProgress WithKeyUse(string keyId, long number, long oldest) =>
+        this with
+        {
+            KeyUses = new Dictionary<string, long>(KeyUses?.Where(use => use.Value >= oldest) ?? []) { [keyId] = number },
+        };
 
     /// <summary>Returns where the target has the claims on a series.</summary>
     public static string ClaimsOf(string series) => $".{StoredBackup.Prefix}{Uri.EscapeDataString(series)}.owner/";

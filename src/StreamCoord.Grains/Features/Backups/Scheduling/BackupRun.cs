@@ -72,7 +72,10 @@ internal sealed class BackupRun(
             if ((name ?? stored.FirstOrDefault()?.Name) is { } newest && newest != _progress.Verified)
             {
                 await VerifyAsync(newest, stored.Find(backup => backup.Name != newest), stop);
+                await NoteKeyAsync(newest, stored, stop);
             }
+            // Before the expiry, which only hides a locked backup.
+            await (_incremental?.LockAsync(stored, stop) ?? Task.CompletedTask);
             await ExpireAsync(stored, hasNewBackup: name is not null, stop);
             await (tiered?.Pins.MarkMissingAsync(stored.Select(backup => backup.Name).ToHashSet()) ?? Task.CompletedTask);
             await SaveAsync(_progress with { Error = null });
@@ -162,10 +165,19 @@ internal sealed class BackupRun(
         _progress = _progress with { Undeleted = _progress.Undeleted ?? unswept };
     }
 
+    // An archive's header cannot be read once it has moved to an archive class.
+    private async Task NoteKeyAsync(string name, List<StoredBackup> stored, CancellationToken stop)
+    {
+        if (_store is EncryptedStore encrypted && await encrypted.FindKeyIdAsync(name, stop) is { } id)
+        {
+            _progress = _progress.WithKeyUse(id, StoredBackup.TryParse(name, 0)!.Number, oldest: stored.LastOrDefault()?.Number ?? 0);
+        }
+    }
+
     // With a wrong key file, the old archives may be the only ones that the right file opens.
     private async Task RequireKeysAsync(StoredBackup[] archives, CancellationToken stop)
     {
-        if (_store is EncryptedStore encrypted && await encrypted.FindMissingKeyAsync(archives, stop) is { } missing)
+        if (_store is EncryptedStore encrypted && await encrypted.FindMissingKeyAsync(archives, _progress.KeyUses, stop) is { } missing)
         {
             throw new BackupFailedException($"No older backup was deleted, because {missing}");
         }

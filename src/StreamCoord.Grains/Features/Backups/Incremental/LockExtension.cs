@@ -1,0 +1,74 @@
+using StreamCoord.Log.Tiering;
+
+namespace StreamCoord.Grains.Backups;
+
+/// <summary>
+/// Locks the objects of incremental backups for as long as the target has locked their manifests. A target locks an object for a fixed time
+/// from its upload, but later backups need it too (ADR 0079). Used by one caller. Calls throw <see cref="IOException"/>.
+/// </summary>
+internal sealed class LockExtension(IBackupStore store, IObjectLocks locks, BackupObjects objects, TimeProvider time)
+{
+    private const int RequestsMax = 32;
+
+    // A lock ends up to this much later than it must, so that most backups lock only their new objects.
+    private static readonly TimeSpan MarginMax = TimeSpan.FromDays(7);
+
+    /// <summary>Locks the objects of a backup that follows those that are done, and returns what is done then.</summary>
+    public async Task<LockedBackups> RunAsync(StoredBackup backup, LockedBackups? done, CancellationToken stop)
+    {
+        if (
+            await locks.FindLockAsync(backup.Name, stop) is not { } needed
+            || needed.Until <= time.GetUtcNow()
+            || await FindCopiesAsync(backup, stop) is not { } copies
+        )
+        {
+            return new(backup.Number, Lock: null);
+        }
+        // If this backup needs an older object, so did the last one that is done (ADR 0070).
+        (ObjectLock wanted, long lockedTo) = done?.Lock?.Covers(needed) == true ? (done.Lock, done.Number) : (AddMargin(needed, backup), 0);
+        await Parallel.ForEachAsync(
+            ListedObject
+                .ListAsync(objects, copies, (_, entry) => entry is null || IsNew(entry.Key))
+                .Select(listed => listed.Key)
+                .Where(IsNew),
+            new ParallelOptions { MaxDegreeOfParallelism = RequestsMax, CancellationToken = stop },
+            (key, ended) => ExtendAsync(key, wanted, ended)
+        );
+        return new(backup.Number, wanted);
+
+        bool IsNew(string key) => BackupKeys.NumberOf(key) > lockedTo;
+    }
+
+    // Whole seconds, as the stores keep them. An attempt that is repeated gets the same date, and so skips what is locked.
+    private static ObjectLock AddMargin(ObjectLock needed, StoredBackup backup)
+    {
+        double marginSeconds = Math.Clamp(((needed.Until - backup.TakenAt) / 4).TotalSeconds, 1, MarginMax.TotalSeconds);
+        return needed with { Until = DateTimeOffset.FromUnixTimeSeconds(needed.Until.ToUnixTimeSeconds() + (long)marginSeconds) };
+    }
+
+    private async Task<BackupCopies?> FindCopiesAsync(StoredBackup backup, CancellationToken stop)
+    {
+        try
+        {
+            return (await new BackupReader(store, backup.Name).FindIncrementalAsync(stop))?.Objects;
+        }
+        catch (Exception failure) when (failure is InvalidDataException or MissingKeyException or ColdObjectException)
+        {
+            // An older backup that stays unreadable must not keep the newer ones unlocked.
+            return null;
+        }
+    }
+
+    private async ValueTask ExtendAsync(string key, ObjectLock wanted, CancellationToken stop)
+    {
+        try
+        {
+            ObjectLock? present = await locks.FindLockAsync(key, stop);
+            await (present?.Covers(wanted) == true ? Task.CompletedTask : locks.LockAsync(key, wanted.With(present), stop));
+        }
+        catch (FileNotFoundException)
+        {
+            // The check before each backup reports a lost object.
+        }
+    }
+}
