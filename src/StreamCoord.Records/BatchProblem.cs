@@ -53,4 +53,7 @@ public enum BatchProblem
 
     /// <summary><see cref="BatchRules.Filter"/> refused a record.</summary>
     FilteredRecord,
+
+    /// <summary>The records are compressed in a way that Kafka's Java client cannot read.</summary>
+    UnreadableByJava,
 }

@@ -18,6 +18,7 @@ public static class BatchProblems
             or BatchProblem.BadProducerFields
             or BatchProblem.MissingKey
             or BatchProblem.FilteredRecord
+            or BatchProblem.UnreadableByJava
             or BatchProblem.MalformedRecord => ErrorCode.InvalidRecord,
             _ => ErrorCode.CorruptMessage,
         };
@@ -42,6 +43,7 @@ public static class BatchProblems
             BatchProblem.BadCompression => "The batch's records cannot be decompressed.",
             BatchProblem.DecompressedTooLarge => "The batch's records are too large when decompressed.",
             BatchProblem.FilteredRecord => "The topic does not accept a record of the batch.",
+            BatchProblem.UnreadableByJava => "Kafka's Java consumers could not decompress the batch.",
             _ => "A record of the batch is malformed.",
         };
 }

@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using StreamCoord.Records.Compression;
 
 namespace StreamCoord.Records;
 
@@ -50,6 +51,23 @@ public static class BatchRewriter
         {
             decompressed?.Dispose();
         }
+    }
+
+    /// <summary>
+    /// Compresses a stored batch again, with the same codec, if Kafka's Java client cannot read its frames. Returns null if it can, or if
+    /// the batch cannot be decompressed here either.
+    /// </summary>
+    public static byte[]? TryReframe(ReadOnlySpan<byte> batch)
+    {
+        if (
+            !BatchHeader.TryRead(batch, out BatchHeader header)
+            || JavaFraming.FindObstacle(header.Compression, batch[BatchLayout.HeaderSizeBytes..]) is null
+        )
+        {
+            return null;
+        }
+        using var output = new PooledBuffer();
+        return Recompress(batch, header.Compression, level: null, output) == BatchProblem.None ? output.WrittenSpan.ToArray() : null;
     }
 
     /// <summary>

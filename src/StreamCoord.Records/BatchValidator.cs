@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Records.Compression;
 
 namespace StreamCoord.Records;
 
@@ -165,7 +166,8 @@ public static class BatchValidator
         BatchProblem problem = BatchCompression.Decompress(header.Compression, records, pieces.Output);
         return problem switch
         {
-            BatchProblem.None => pieces.Finish(),
+            BatchProblem.None => CheckFraming(header.Compression, records, rules.DecompressedBytesMax - pieces.Output.FreeBytes)
+                ?? pieces.Finish(),
             BatchProblem.DecompressedTooLarge => BatchCheckResult.Refused(
                 problem,
                 string.Create(
@@ -176,5 +178,19 @@ public static class BatchValidator
             ),
             _ => BatchCheckResult.Refused(problem, problem.Describe()),
         };
+    }
+
+    private static BatchCheckResult? CheckFraming(CompressionCodec codec, ReadOnlySpan<byte> compressed, int plainBytes)
+    {
+        string? obstacle =
+            codec == CompressionCodec.Gzip && !GzipCodec.IsWhole(compressed, plainBytes)
+                ? "gzip data without a proper end"
+                : JavaFraming.FindObstacle(codec, compressed);
+        return obstacle is null
+            ? null
+            : BatchCheckResult.Refused(
+                BatchProblem.UnreadableByJava,
+                $"{BatchProblem.UnreadableByJava.Describe()} It has {obstacle}. Change how the producer compresses."
+            );
     }
 }

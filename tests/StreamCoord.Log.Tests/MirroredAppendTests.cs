@@ -45,6 +45,24 @@ public sealed class MirroredAppendTests
     }
 
     [Theory]
+    [InlineData("lz4, linked blocks")]
+    [InlineData("zstd, window of 256 MiB")]
+    public async Task ABatchThatJavaCannotRead_IsRefusedFromAClient_AndCompressedAgainFromASource(string framing)
+    {
+        await using LogHarness plain = await LogHarness.StartAsync();
+        await using LogHarness mirror = await LogHarness.StartAsync(configs: (TopicConfigs.Mirror, "old"));
+        TestRecord record = mirror.Record("a");
+        byte[] batch = Records.Tests.Framings.Unreadable[framing].Apply(TestRecord.Batch(new RecordBatchBuilder(), record).Bytes.ToArray());
+
+        AppendReply refused = await plain.Log.AppendAsync(new RecordData(batch), RequiredAcks.All);
+        AppendReply copied = await mirror.Log.AppendMirroredAsync(batch, Offset.Zero, mirror.Log.Epoch);
+
+        Assert.Equal((ErrorCode.InvalidRecord, ErrorCode.None), (refused.Error, copied.Error));
+        Assert.Equal([(0L, record)], await mirror.ReadAllAsync());
+        Assert.Equal("", BatchValidator.Check(ReplicaBatch.Join(await mirror.ReadBatchesAsync(Offset.Zero)), new()).Message);
+    }
+
+    [Theory]
     [InlineData("old", 5, 5, ErrorCode.FencedLeaderEpoch)]
     [InlineData("", 0, 0, ErrorCode.FencedLeaderEpoch)]
     [InlineData("old", -1, 0, ErrorCode.CorruptMessage)]

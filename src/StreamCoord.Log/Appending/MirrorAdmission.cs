@@ -35,7 +35,11 @@ internal static class MirrorAdmission
                 batches.Add(new AdmittedBatch(empty, filler));
                 next = empty.NextOffset;
             }
-            batches.Add(new AdmittedBatch(header, bytes.Slice(sequence.ConsumedBytes - batch.Length, batch.Length)));
+            // An older silo or its backup can have a batch that Java cannot read. Refusing it would stop the mirror or the restore.
+            Memory<byte> stored = BatchRewriter.TryReframe(batch)?.AsMemory()
+                ?? bytes.Slice(sequence.ConsumedBytes - batch.Length, batch.Length);
+            _ = BatchHeader.TryRead(stored.Span, out header);
+            batches.Add(new AdmittedBatch(header, stored));
             next = header.NextOffset;
         }
         var origin = new AppendOrigin(epoch, IsFromCoordinator: false) { IsMirrored = true };

@@ -1,3 +1,4 @@
+using System.Buffers.Binary;
 using System.IO.Compression;
 using StreamCoord.Memory;
 
@@ -13,6 +14,26 @@ internal static class GzipCodec
         using var target = new BufferStream(output);
         using var gzip = new GZipStream(target, new ZLibCompressionOptions { CompressionLevel = level ?? LevelDefault });
         gzip.Write(input);
+    }
+
+    /// <summary>
+    /// Whether input that decompressed to the given size ends with a whole member. The decoder does not report a missing end. A single
+    /// member ends with that size. Several are whole if the decoder reads one more that follows them.
+    /// </summary>
+    public static bool IsWhole(ReadOnlySpan<byte> input, int plainBytes)
+    {
+        if (input.Length >= sizeof(int) && BinaryPrimitives.ReadInt32LittleEndian(input[^sizeof(int)..]) == plainBytes)
+        {
+            return true;
+        }
+        ReadOnlySpan<byte> probe = "probe"u8;
+        using var extended = new PooledBuffer();
+        extended.Write(input);
+        Compress(level: null, probe, extended);
+        using var dropped = new PooledBuffer();
+        var output = new BoundedOutput(dropped, plainBytes + probe.Length, () => dropped.Truncate(0));
+        return BatchCompression.Decompress(CompressionCodec.Gzip, extended.WrittenSpan, output) == BatchProblem.None
+            && output.FreeBytes == 0;
     }
 
     public static void Decompress(ReadOnlySpan<byte> input, BoundedOutput output)
