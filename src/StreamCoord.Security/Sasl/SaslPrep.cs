@@ -4,7 +4,7 @@ using System.Text;
 namespace StreamCoord.Security;
 
 /// <summary>
-/// Prepares user names and passwords for comparison (SASLprep, RFC 4013). Expects Unicode NFKC, which clients send. Pure.
+/// Prepares user names for comparison, and finds the characters that no password may have (SASLprep, RFC 4013). Expects NFKC. Pure.
 /// </summary>
 /// <remarks>
 /// The process runs without globalization data, so it cannot normalize: text in another form stays unchanged and counts as a different

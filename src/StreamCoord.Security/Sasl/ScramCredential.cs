@@ -35,7 +35,6 @@ public sealed class ScramCredential
     internal ReadOnlyMemory<byte> ServerKey { get; }
 
     /// <summary>Derives a credential from a password.</summary>
-    /// <exception cref="SaslException">The password contains prohibited characters.</exception>
     public static ScramCredential FromPassword(SaslMechanism mechanism, string password, byte[] salt, int iterations) =>
         FromSaltedPassword(mechanism, salt, Hash(mechanism, password, salt, iterations), iterations);
 
@@ -104,19 +103,9 @@ public sealed class ScramCredential
         );
 
     /// <summary>Verifies a password, using a constant-time comparison.</summary>
-    public bool Verify(string password)
-    {
-        byte[] salted;
-        try
-        {
-            salted = Hash(Mechanism, password, Salt.ToArray(), Iterations);
-        }
-        catch (SaslException)
-        {
-            return false;
-        }
-        return CryptographicOperations.FixedTimeEquals(Digest(Mechanism, Hmac(Mechanism, salted, "Client Key"u8)), StoredKey.Span);
-    }
+    /// <remarks>A stored credential may have been derived from the password's SASLprep form, so that form is tried too.</remarks>
+    public bool Verify(string password) =>
+        SaslPrep.TryPrepare(password) is { } prepared && (IsDerivedFrom(password) || (prepared != password && IsDerivedFrom(prepared)));
 
     /// <summary>Verifies the client's proof over the exchanged messages.</summary>
     internal bool VerifyProof(ReadOnlySpan<byte> proof, ReadOnlySpan<byte> conversation)
@@ -140,20 +129,24 @@ public sealed class ScramCredential
     public static int DigestBytes(SaslMechanism mechanism) =>
         mechanism == SaslMechanism.ScramSha256 ? SHA256.HashSizeInBytes : SHA512.HashSizeInBytes;
 
-    internal static byte[] Hash(SaslMechanism mechanism, string password, byte[] salt, int iterations)
-    {
-        string prepared = SaslPrep.TryPrepare(password) ?? throw new SaslException("The password contains prohibited characters.");
-        return Rfc2898DeriveBytes.Pbkdf2(
-            Encoding.UTF8.GetBytes(prepared),
+    // RFC 5802 applies SASLprep first. Kafka's brokers, its Java client and librdkafka hash the password as it is.
+    internal static byte[] Hash(SaslMechanism mechanism, string password, byte[] salt, int iterations) =>
+        Rfc2898DeriveBytes.Pbkdf2(
+            Encoding.UTF8.GetBytes(password),
             salt,
             iterations,
             mechanism == SaslMechanism.ScramSha256 ? HashAlgorithmName.SHA256 : HashAlgorithmName.SHA512,
             DigestBytes(mechanism)
         );
-    }
 
     internal static byte[] Hmac(SaslMechanism mechanism, ReadOnlySpan<byte> key, ReadOnlySpan<byte> data) =>
         mechanism == SaslMechanism.ScramSha256 ? HMACSHA256.HashData(key, data) : HMACSHA512.HashData(key, data);
+
+    private bool IsDerivedFrom(string password)
+    {
+        byte[] salted = Hash(Mechanism, password, Salt.ToArray(), Iterations);
+        return CryptographicOperations.FixedTimeEquals(Digest(Mechanism, Hmac(Mechanism, salted, "Client Key"u8)), StoredKey.Span);
+    }
 
     private static byte[] Digest(SaslMechanism mechanism, ReadOnlySpan<byte> data) =>
         mechanism == SaslMechanism.ScramSha256 ? SHA256.HashData(data) : SHA512.HashData(data);

@@ -46,6 +46,30 @@ public sealed class ScramTests
         Assert.True(client.IsServer(final));
     }
 
+    [Theory]
+    [InlineData("no\u00a0break")]
+    [InlineData("soft\u00adhyphen")]
+    public void APassword_IsHashedAsItIs_AsByKafkasClients(string password)
+    {
+        ScramCredential credential = ScramCredential.FromPassword(SaslMechanism.ScramSha256, password, [1, 2, 3], 4_096);
+        var server = new ScramServer(_ => credential, "server");
+        var client = new ScramTestClient(HashAlgorithmName.SHA256, "u", password);
+
+        Answer(server, client.Final(Answer(server, client.First)));
+
+        Assert.Equal("u", server.User);
+        Assert.True(credential.Verify(password));
+    }
+
+    [Fact]
+    public void ACredentialOfThePreparedPassword_StillVerifiesIt()
+    {
+        ScramCredential credential = ScramCredential.FromPassword(SaslMechanism.ScramSha256, "no break", [1, 2, 3], 4_096);
+
+        Assert.True(credential.Verify("no\u00a0break"));
+        Assert.False(credential.Verify("no break\0"));
+    }
+
     [Fact]
     public void OldClientsOfLibrdkafka_PutTheirNonceFirstTwice()
     {

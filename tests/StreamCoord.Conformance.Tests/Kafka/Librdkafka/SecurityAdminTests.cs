@@ -16,7 +16,7 @@ public sealed class SecurityAdminTests : IAsyncLifetime
         _silo = await InProcessSilo.StartAsync(
             _directory.Path,
             "--StreamCoord:Kafka:Security=SaslPlaintext",
-            "--StreamCoord:Kafka:SaslUsers=admin:admin-secret",
+            "--StreamCoord:Kafka:SaslUsers=admin:admin-secret,bob:no\u00a0break",
             "--StreamCoord:Authorization:Enabled=true",
             "--StreamCoord:Authorization:SuperUsers=User:admin",
             "--StreamCoord:Authorization:AllowIfNoAcl=false"
@@ -71,6 +71,16 @@ public sealed class SecurityAdminTests : IAsyncLifetime
             admin.DescribeUserScramCredentialsAsync(["alice"])
         );
         Assert.Equal(KafkaError.ResourceNotFound, gone.Results.UserScramCredentialsDescriptions.Single().Error.Code);
+    }
+
+    [Fact]
+    public void APasswordWithANoBreakSpace_LogsIn()
+    {
+        AdminClientConfig config = As<AdminClientConfig>("bob", SaslMechanism.ScramSha256);
+        config.SaslPassword = "no\u00a0break";
+        using IAdminClient bob = new AdminClientBuilder(config).SetLogHandler((_, _) => { }).Build();
+
+        Assert.Single(bob.GetMetadata(RealTime.Limit(seconds: 30)).Brokers);
     }
 
     private static AclBinding Binding =>
