@@ -20,7 +20,7 @@ public sealed partial class ClientMatrixTests
             "Confluent.Kafka (.NET, librdkafka)",
             () => NuGet(typeof(Confluent.Kafka.Library)),
             "producers, transactions, groups of both protocols, administration, SASL with passwords and OAUTHBEARER",
-            "",
+            "[a transaction can stall](#transactions-in-librdkafka)",
             typeof(ProducerTests),
             typeof(TransactionTests),
             typeof(ClassicGroupTests),
@@ -112,6 +112,16 @@ public sealed partial class ClientMatrixTests
             | `kafka-delegation-tokens.sh`, `kafka-client-metrics.sh` | every action, a login with a token, a consumer's metrics |
             | The console producer, consumer and share consumer | their main use |
             | `kafka-get-offsets.sh`, `kafka-delete-records.sh`, `kafka-broker-api-versions.sh` | their main use |
+
+            ### Transactions in librdkafka
+
+            `SendOffsetsToTransaction` [ignores its timeout](https://github.com/confluentinc/librdkafka/issues/5456), and
+            [can hang](https://github.com/confluentinc/librdkafka/issues/5511) once the group's coordinator has left the list of
+            brokers. Both were reported for version 2.14, and apply to Kafka too.
+
+            A silo that fails stays in that list for at least 13 s, where Kafka's default is at most 9 s, so a quick restart does
+            not remove it. A silo that shuts down leaves the list at once, as in Kafka. Give the call a deadline in your own code,
+            and restart the worker when it passes.
 
             ### Older versions of sarama
 

@@ -28,6 +28,8 @@ public sealed class SupportTableTests(SiloFixture fixture)
 
         ## Produce and fetch
 
+        - As in Kafka, a batch is refused if Java's consumers could not decompress it, such as LZ4 with linked blocks, or
+          Zstandard with a window of more than 128 MiB.
         - Produce versions 0–2 (before Kafka 0.11) are rejected. They are advertised because librdkafka otherwise disables
           compression.
         - Fetch supports sessions (KIP-227) and, from version 11,
@@ -44,8 +46,9 @@ public sealed class SupportTableTests(SiloFixture fixture)
         - Any broker forwards requests to the coordinator, but lists only its own groups and transactions.
         - Both the older transaction flow and KIP-890 (`transaction.version` 2) work. The broker-only AddPartitionsToTxn
           versions, from 4, are also served to clients.
-        - KIP-848 groups have the assignors `uniform` and `range`. Patterns are non-backtracking .NET expressions, which rarely
-          differ from RE2.
+        - KIP-848 groups have the assignors `uniform` and `range`. As in Kafka, patterns have RE2's syntax and leave out the
+          topics that the client may not describe. A member can commit with an older epoch for the partitions that it has held
+          since then (KIP-1251).
         - By default (`Groups:MigrationPolicy`), the first KIP-848 member
           [upgrades a classic group](../adr/0014-groups-change-their-protocol-in-one-batch.md), and the last to leave downgrades
           it. The upgrade fails with GROUP_ID_NOT_FOUND for a type other than `consumer`, unreadable metadata, overlapping

@@ -80,18 +80,17 @@ public sealed class EndToEndTests : IDisposable
     public async Task APatternThatTakesLongToMatch_IsRefused()
     {
         const string V2 = "application/vnd.kafka.v2+json";
-        // The limit is a setting of the whole process.
         await using SiloProcess silo = await StartAsync(_directory.Path);
         await OkAsync(silo, HttpMethod.Post, "/consumers/readers", "{\"name\":\"one\"}", V2);
         (HttpStatusCode status, string answer) = await SendAsync(
             silo,
             HttpMethod.Post,
             "/consumers/readers/instances/one/subscription",
-            "{\"topic_pattern\":\"((.?){0,31}){0,31}z\"}",
+            "{\"topic_pattern\":\"((.?){0,99}){0,99}z\"}",
             V2
         );
         Assert.True(
-            status == HttpStatusCode.UnprocessableEntity && answer.Contains("'2000'", StringComparison.Ordinal),
+            status == HttpStatusCode.UnprocessableEntity && answer.Contains("10000 elements", StringComparison.Ordinal),
             $"{status} {answer}"
         );
     }

@@ -7,6 +7,12 @@ public interface IBrokers
     IReadOnlyList<LiveBroker> Alive { get; }
 
     /// <summary>
+    /// The brokers that Kafka's clients are told of, ordered by id: the live ones, and those that have failed and whose registration has
+    /// not expired. Some clients never reconnect to a broker that has left the list.
+    /// </summary>
+    IReadOnlyList<LiveBroker> Listed => Alive;
+
+    /// <summary>
     /// The live controller, or null. It executes admin requests made through znodes; any broker serves clients' controller requests.
     /// </summary>
     NodeId? Controller { get; }

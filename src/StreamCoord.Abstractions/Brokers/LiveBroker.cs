@@ -10,14 +10,4 @@ public sealed record LiveBroker(NodeId NodeId, string Host, int Port, string? Ra
 {
     /// <summary>The advertised address of each listener; empty if there is a single listener with an unknown name.</summary>
     public IReadOnlyList<BrokerAddress> Addresses { get; init; } = [];
-
-    /// <summary>Returns the broker with the named listener's address, falling back to its first listener.</summary>
-    public LiveBroker Through(string listener) =>
-        Addresses.FirstOrDefault(address => address.Listener == listener) is { } found
-            ? this with
-            {
-                Host = found.Host,
-                Port = found.Port,
-            }
-            : this;
 }

@@ -209,6 +209,9 @@ public enum ErrorCode : short
     /// <summary>The request's epoch is not the next one of its fetch session; the client begins a new one.</summary>
     InvalidFetchSessionEpoch = 71,
 
+    /// <summary>The partition's leader does not have the listener that the client uses.</summary>
+    ListenerNotFound = 72,
+
     /// <summary>The cluster has <c>delete.topic.enable=false</c>.</summary>
     TopicDeletionDisabled = 73,
 

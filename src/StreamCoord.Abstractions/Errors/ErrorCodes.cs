@@ -17,6 +17,7 @@ public static class ErrorCodes
         code
             is ErrorCode.LeaderNotAvailable
                 or ErrorCode.NotLeaderOrFollower
+                or ErrorCode.ListenerNotFound
                 or ErrorCode.ReplicaNotAvailable
                 or ErrorCode.PreferredLeaderNotAvailable
                 or ErrorCode.EligibleLeadersNotAvailable

@@ -37,7 +37,7 @@ public sealed record ConsumerHeartbeatRequest
     [Id(5)]
     public IReadOnlyList<string>? TopicNames { get; init; }
 
-    /// <summary>A regex that subscribes to additional topics. It must match the whole name. Empty removes the regex subscription.</summary>
+    /// <summary>An RE2 expression for additional topics. It must match the whole name. Empty removes the regex subscription.</summary>
     [Id(6)]
     public string? TopicPattern { get; init; }
 
@@ -64,6 +64,10 @@ public sealed record ConsumerHeartbeatRequest
     /// <summary>Null unless the member is a hosted consumer.</summary>
     [Id(12)]
     internal HandlerReport? Report { get; init; }
+
+    /// <summary>Set by the silo that has authorized the request; null if no ACLs apply, and from an older silo.</summary>
+    [Id(13)]
+    internal Subscriber? Subscriber { get; init; }
 }
 
 /// <summary>The response to a consumer group heartbeat. The state that it reports is durable.</summary>

@@ -19,7 +19,8 @@ public sealed class ConsumerOptions
     public IReadOnlyList<string> Topics { get; set; } = [];
 
     /// <summary>
-    /// A regular expression for additional topics, or null. It must match the whole name and also applies to topics created later.
+    /// A regular expression in RE2's syntax for additional topics, or null. It must match the whole name, and also applies to topics
+    /// created later. Topics that the app may not describe are left out.
     /// </summary>
     public string? TopicPattern { get; set; }
 

@@ -23,4 +23,7 @@ internal sealed record FetchClient(IAccess Access, long BytesMax, bool ReadsFoll
 
     /// <summary>Whether the connection can send <see cref="Partitions.FileRecords"/>.</summary>
     public bool SendsFiles { get; init; }
+
+    /// <summary>The listener that it is connected to.</summary>
+    public string Listener { get; init; } = "";
 }

@@ -185,7 +185,7 @@ internal sealed class FetchReader(
         client.Rack.Length > 0
         && locals.TryGetRange(target.Partition) is { } range
         && range.LogStart.Value <= target.Wanted.FetchOffset
-        && preferred.Find(target.Partition, client.Rack, new Offset(target.Wanted.FetchOffset)) is { } node
+        && preferred.Find(target.Partition, client.Rack, client.Listener, new Offset(target.Wanted.FetchOffset)) is { } node
             ? (node, range)
             : null;
 

@@ -1,4 +1,5 @@
 using StreamCoord.Brokers;
+using StreamCoord.Gateway.Kafka.Leading;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Kafka.Fetching;
@@ -9,8 +10,9 @@ internal sealed class PreferredReplicas(ICopyProgress copies, IBrokers brokers, 
     /// <summary>Returns the broker to read from; null for this broker.</summary>
     /// <param name="partition">A partition that is led here.</param>
     /// <param name="rack">The client's rack; empty for none.</param>
+    /// <param name="listener">The client's listener, which the broker must have.</param>
     /// <param name="from">The fetch offset.</param>
-    public NodeId? Find(TopicPartition partition, string rack, Offset from)
+    public NodeId? Find(TopicPartition partition, string rack, string listener, Offset from)
     {
         if (
             options.ReplicaSelector == ReplicaSelector.None
@@ -21,7 +23,8 @@ internal sealed class PreferredReplicas(ICopyProgress copies, IBrokers brokers, 
         {
             return null;
         }
-        NodeId? chosen = Choose(copies.FindInSync(partition).Where(copy => brokers.Find(copy.Node)?.Rack == rack), from);
+        var reachable = new ListenerBrokers(brokers, listener);
+        NodeId? chosen = Choose(copies.FindInSync(partition).Where(copy => reachable.Find(copy.Node)?.Rack == rack), from);
         if (chosen is { } node)
         {
             copies.SendReaders(partition, node);

@@ -48,6 +48,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(IGrainFactory grains)
                     ClientId = context.ClientId ?? "",
                     ClientHost = $"/{context.ClientHost}",
                     RequiresMemberId = context.Version >= FirstVersionWithOwnMemberId,
+                    Subscriber = context.Access.IsLimited ? SubscriberOf(context.Client) : null,
                 }
             );
         return new ConsumerGroupHeartbeatResponse
@@ -63,7 +64,10 @@ internal sealed class ConsumerGroupHeartbeatHandler(IGrainFactory grains)
         };
     }
 
-    // Topics matched by a pattern are not authorized here: the member receives only topic ids, and fetches are authorized separately.
+    private static Subscriber SubscriberOf(ClientSession client) =>
+        new(client.PrincipalText, client.Host, client.Sasl.ClaimedRoles is { } roles ? [.. roles.Order(StringComparer.Ordinal)] : []);
+
+    // The coordinator authorizes the topics of a pattern, since it knows which they are.
     private static ErrorCode? Refusal(ConsumerGroupHeartbeatRequest request, IAccess access) =>
         !access.AllowsGroup(AclOperation.Read, request.GroupId) ? ErrorCode.GroupAuthorizationFailed
         : (request.SubscribedTopicNames ?? []).Any(topic => !access.AllowsTopic(AclOperation.Describe, topic))

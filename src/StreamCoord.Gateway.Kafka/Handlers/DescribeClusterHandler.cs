@@ -1,6 +1,7 @@
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
+using StreamCoord.Gateway.Kafka.Leading;
 using StreamCoord.Protocol.Kafka.Messages;
 
 namespace StreamCoord.Gateway.Kafka.Handlers;
@@ -15,27 +16,26 @@ internal sealed class DescribeClusterHandler(ClusterIdentity identity, IBrokers 
     /// <inheritdoc/>
     protected override Task<DescribeClusterResponse> HandleAsync(DescribeClusterRequest request, KafkaRequestContext context)
     {
+        var reachable = new ListenerBrokers(brokers, context.Client.Listener);
         return Task.FromResult(
             request.EndpointType == BrokerEndpoints
                 ? new DescribeClusterResponse
                 {
                     EndpointType = BrokerEndpoints,
                     ClusterId = identity.ClusterId,
-                    ControllerId = (brokers.Controller ?? identity.NodeId).Value,
+                    ControllerId = (reachable.Controller ?? identity.NodeId).Value,
                     ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations
                         ? context.Access.ClusterOperations()
                         : int.MinValue,
                     Brokers =
                     [
-                        .. brokers
-                            .Alive.Select(broker => broker.Through(context.Client.Listener))
-                            .Select(broker => new DescribeClusterResponse.DescribeClusterBroker
-                            {
-                                BrokerId = broker.NodeId.Value,
-                                Host = broker.Host,
-                                Port = broker.Port,
-                                Rack = broker.Rack,
-                            }),
+                        .. reachable.Alive.Select(broker => new DescribeClusterResponse.DescribeClusterBroker
+                        {
+                            BrokerId = broker.NodeId.Value,
+                            Host = broker.Host,
+                            Port = broker.Port,
+                            Rack = broker.Rack,
+                        }),
                     ],
                 }
                 : new DescribeClusterResponse

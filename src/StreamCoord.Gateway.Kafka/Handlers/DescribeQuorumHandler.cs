@@ -2,6 +2,7 @@ using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
+using StreamCoord.Gateway.Kafka.Leading;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
@@ -45,9 +46,8 @@ internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers broke
                 .. log
                     .CurrentVoters.Concat(log.Observers)
                     .Select(replica => new NodeId(replica.ReplicaId))
-                    .Select(brokers.Find)
+                    .Select(new ListenerBrokers(brokers, context.Client.Listener).Find)
                     .OfType<LiveBroker>()
-                    .Select(broker => broker.Through(context.Client.Listener))
                     .Select(broker => new DescribeQuorumResponse.Node
                     {
                         NodeId = broker.NodeId.Value,

@@ -36,7 +36,8 @@ internal sealed class DescribeTopicPartitionsHandler(IGrainFactory grains, IBrok
             };
         }
         IEnumerable<(string Name, TopicReply Reply)> topics = await FindAsync(request.Topics, cursor.TopicName, context.Access);
-        DescribeTopicPartitionsResponse page = Page(topics, cursor, Math.Clamp(request.ResponsePartitionLimit, 1, PartitionsMax));
+        int limit = Math.Clamp(request.ResponsePartitionLimit, 1, PartitionsMax);
+        DescribeTopicPartitionsResponse page = Page(topics, cursor, limit, new ListenerBrokers(brokers, context.Client.Listener));
         foreach (TopicAnswer topic in page.Topics.Where(topic => topic.ErrorCode == 0))
         {
             topic.TopicAuthorizedOperations = context.Access.Operations(AclResourceType.Topic, topic.Name!);
@@ -72,7 +73,12 @@ internal sealed class DescribeTopicPartitionsHandler(IGrainFactory grains, IBrok
         return names.Zip(replies);
     }
 
-    private DescribeTopicPartitionsResponse Page(IEnumerable<(string Name, TopicReply Reply)> topics, RequestCursor cursor, int limit)
+    private static DescribeTopicPartitionsResponse Page(
+        IEnumerable<(string Name, TopicReply Reply)> topics,
+        RequestCursor cursor,
+        int limit,
+        ListenerBrokers reachable
+    )
     {
         var page = new List<TopicAnswer>();
         int left = limit;
@@ -93,7 +99,7 @@ internal sealed class DescribeTopicPartitionsHandler(IGrainFactory grains, IBrok
                 .. topic
                     .Partitions.Skip(first)
                     .Take(left)
-                    .Select(partition => Describe(partition.Partition, PartitionView.Of(partition, brokers))),
+                    .Select(partition => Describe(partition.Partition, PartitionView.Through(partition, reachable))),
             ];
             page.Add(Describe(topic, partitions));
             left -= partitions.Length;

@@ -1,4 +1,3 @@
-using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Gateway.Kafka.Leading;
@@ -77,6 +76,7 @@ internal sealed class FetchHandler(
             FetchClient client = FetchClient.Of(request, context.Version, context.Access, context.Throttle.FetchBytesMax) with
             {
                 SendsFiles = context.SendsFiles,
+                Listener = context.Client.Listener,
             };
             FetchRound round = await fetching.ReadAsync(request, partitions, client, context.Stopping);
             if ((round.SizeBytes > 0 && context.Client.Sasl.FindRevocation() is not null) || !context.Throttle.TryFetch(round.SizeBytes))
@@ -157,10 +157,10 @@ internal sealed class FetchHandler(
             if (
                 (ErrorCode)answer.ErrorCode is ErrorCode.NotLeaderOrFollower or ErrorCode.FencedLeaderEpoch
                 && hints.Find(target.Partition) is { } leads
+                && hints.Reach(leads, context.Client.Listener) is { } broker
             )
             {
                 answer.CurrentLeader = new() { LeaderId = leads.Broker.NodeId.Value, LeaderEpoch = leads.Epoch.Value };
-                LiveBroker broker = leads.Broker.Through(context.Client.Listener);
                 endpoints[broker.NodeId] = new()
                 {
                     NodeId = broker.NodeId.Value,

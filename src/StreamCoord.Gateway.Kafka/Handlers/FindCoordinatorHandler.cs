@@ -1,6 +1,7 @@
 using StreamCoord.Brokers;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
+using StreamCoord.Gateway.Kafka.Leading;
 using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
@@ -9,9 +10,9 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>
 /// Returns the coordinator of a group or transactional id: the leader of its partition. Every broker forwards requests to the coordinator,
-/// so a client need not learn of a move immediately.
+/// so a client need not learn of a move immediately, and this broker stands in for a coordinator that lacks the client's listener.
 /// </summary>
-internal sealed class FindCoordinatorHandler(ICoordinators coordinators, IBrokers brokers)
+internal sealed class FindCoordinatorHandler(ICoordinators coordinators, IBrokers brokers, ClusterIdentity identity)
     : ApiHandler<FindCoordinatorRequest, FindCoordinatorResponse>
 {
     private const short FirstBatchedVersion = 4;
@@ -65,15 +66,22 @@ internal sealed class FindCoordinatorHandler(ICoordinators coordinators, IBroker
                 ? Refuse(ErrorCode.TransactionalIdAuthorizationFailed, Access.Refusal)
             : keyType != TransactionKeyType && !access.AllowsGroup(AclOperation.Describe, key)
                 ? Refuse(ErrorCode.GroupAuthorizationFailed, Access.Refusal)
-            : brokers.Find(
+            : Reach(
                 coordinators.Find(
                     keyType == TransactionKeyType ? CoordinatorTopics.TransactionState : CoordinatorTopics.ConsumerOffsets,
                     key
-                )
+                ),
+                context.Client.Listener
             )
                 is { } broker
-                ? new Outcome(ErrorCode.None, null, broker.Through(context.Client.Listener))
+                ? new Outcome(ErrorCode.None, null, broker)
             : Refuse(ErrorCode.CoordinatorNotAvailable, "The coordinator is offline. Retry after another broker takes over.");
+    }
+
+    private LiveBroker? Reach(NodeId coordinator, string listener)
+    {
+        var reachable = new ListenerBrokers(brokers, listener);
+        return reachable.Find(reachable.LacksListener(coordinator) ? identity.NodeId : coordinator);
     }
 
     private static Outcome Refuse(ErrorCode error, string message) => new(error, message, None);

@@ -1,6 +1,6 @@
-using System.Text.RegularExpressions;
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
+using StreamCoord.Patterns;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
 using StreamCoord.Transactions;
@@ -9,7 +9,7 @@ namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>
 /// Lists the transactional ids that this broker coordinates; clients query every broker. Filters by state, producer id, duration (version
-/// 1+) and pattern (version 2+). Patterns use .NET's non-backtracking engine, whereas Kafka uses RE2.
+/// 1+) and pattern (version 2+).
 /// </summary>
 internal sealed class ListTransactionsHandler(IGrainFactory grains, TimeProvider time)
     : ApiHandler<ListTransactionsRequest, ListTransactionsResponse>
@@ -19,8 +19,11 @@ internal sealed class ListTransactionsHandler(IGrainFactory grains, TimeProvider
     /// <inheritdoc/>
     protected override async Task<ListTransactionsResponse> HandleAsync(ListTransactionsRequest request, KafkaRequestContext context)
     {
-        Regex? pattern = null;
-        if (!string.IsNullOrEmpty(request.TransactionalIdPattern) && !TryParse(request.TransactionalIdPattern, out pattern))
+        Re2Pattern? pattern = null;
+        if (
+            !string.IsNullOrEmpty(request.TransactionalIdPattern)
+            && Re2Pattern.TryParse(request.TransactionalIdPattern, out pattern) is not null
+        )
         {
             return new ListTransactionsResponse { ErrorCode = (short)ErrorCode.InvalidRegularExpression };
         }
@@ -51,24 +54,9 @@ internal sealed class ListTransactionsHandler(IGrainFactory grains, TimeProvider
                 request.DurationFilter == AnyDuration
                 || (transaction.StartedMs >= 0 && nowMs - transaction.StartedMs > request.DurationFilter)
             )
-            && (pattern is null || pattern.IsMatch(transaction.TransactionalId))
-            && context.Access.Quiet.AllowsTransactionalId(AclOperation.Describe, transaction.TransactionalId);
+            && context.Access.Quiet.AllowsTransactionalId(AclOperation.Describe, transaction.TransactionalId)
+            && (pattern is null || pattern.Matches(transaction.TransactionalId));
     }
 
     private static bool IsState(string name) => Enum.GetNames<TransactionState>().Contains(name);
-
-    // The whole id must match; without backtracking no pattern takes long.
-    private static bool TryParse(string text, out Regex? pattern)
-    {
-        try
-        {
-            pattern = new Regex($@"\A(?:{text})\z", RegexOptions.NonBacktracking | RegexOptions.CultureInvariant);
-            return true;
-        }
-        catch (Exception exception) when (exception is ArgumentException or NotSupportedException)
-        {
-            pattern = null;
-            return false;
-        }
-    }
 }

@@ -19,6 +19,7 @@ internal sealed class MetadataHandler(
 ) : ApiHandler<MetadataRequest, MetadataResponse>
 {
     private const short FirstVersionWithAutoCreation = 4;
+    private const short FirstVersionWithListenerErrors = 6;
 
     /// <inheritdoc/>
     protected override async Task<MetadataResponse> HandleAsync(MetadataRequest request, KafkaRequestContext context)
@@ -27,9 +28,10 @@ internal sealed class MetadataHandler(
         // A running worker must not bring back the topic that was deleted under it.
         bool mayCreate =
             (context.Version < FirstVersionWithAutoCreation || request.AllowAutoTopicCreation) && !context.Client.IsShareConsumer;
+        var reachable = new ListenerBrokers(brokers, context.Client.Listener);
         ResponseTopic[] topics = isAll
-            ? await ListAsync(context)
-            : await Task.WhenAll(request.Topics!.Select(topic => FindAsync(topic, mayCreate, context)));
+            ? await ListAsync(context, reachable)
+            : await Task.WhenAll(request.Topics!.Select(topic => FindAsync(topic, mayCreate, context, reachable)));
         if (request.IncludeTopicAuthorizedOperations)
         {
             foreach (ResponseTopic topic in topics.Where(topic => topic.ErrorCode == 0))
@@ -41,33 +43,40 @@ internal sealed class MetadataHandler(
         {
             Brokers =
             [
-                .. brokers
-                    .Alive.Select(broker => broker.Through(context.Client.Listener))
-                    .Select(broker => new MetadataResponse.MetadataResponseBroker
-                    {
-                        NodeId = broker.NodeId.Value,
-                        Host = broker.Host,
-                        Port = broker.Port,
-                        Rack = broker.Rack,
-                    }),
+                .. reachable.Listed.Select(broker => new MetadataResponse.MetadataResponseBroker
+                {
+                    NodeId = broker.NodeId.Value,
+                    Host = broker.Host,
+                    Port = broker.Port,
+                    Rack = broker.Rack,
+                }),
             ],
             ClusterId = identity.ClusterId,
-            ControllerId = (brokers.Controller ?? identity.NodeId).Value,
+            ControllerId = (reachable.Controller ?? identity.NodeId).Value,
             ClusterAuthorizedOperations = request.IncludeClusterAuthorizedOperations ? context.Access.ClusterOperations() : int.MinValue,
             Topics = topics,
         };
     }
 
-    private async Task<ResponseTopic[]> ListAsync(KafkaRequestContext context) =>
-        [.. (await TopicListing.ListAsync(grains, heard, context.Access)).Select(topic => Answer(topic.Name, topic.Reply, context))];
+    private async Task<ResponseTopic[]> ListAsync(KafkaRequestContext context, ListenerBrokers reachable) =>
+        [
+            .. (await TopicListing.ListAsync(grains, heard, context.Access)).Select(topic =>
+                Answer(topic.Name, topic.Reply, context, reachable)
+            ),
+        ];
 
-    private async Task<ResponseTopic> FindAsync(MetadataRequest.MetadataRequestTopic wanted, bool mayCreate, KafkaRequestContext context)
+    private async Task<ResponseTopic> FindAsync(
+        MetadataRequest.MetadataRequestTopic wanted,
+        bool mayCreate,
+        KafkaRequestContext context,
+        ListenerBrokers reachable
+    )
     {
         IAccess access = context.Access;
         // Some clients send an empty name with the topic id.
         if (wanted.TopicId != Guid.Empty || wanted.Name is not { } name)
         {
-            return await FindAsync(wanted.TopicId, context);
+            return await FindAsync(wanted.TopicId, context, reachable);
         }
         if (TopicName.Check(name) is not null)
         {
@@ -86,10 +95,10 @@ internal sealed class MetadataHandler(
         {
             return Refuse(name, default, ErrorCode.TopicAuthorizationFailed);
         }
-        return Answer(name, reply, context);
+        return Answer(name, reply, context, reachable);
     }
 
-    private async Task<ResponseTopic> FindAsync(Guid topicId, KafkaRequestContext context)
+    private async Task<ResponseTopic> FindAsync(Guid topicId, KafkaRequestContext context, ListenerBrokers reachable)
     {
         if (!(await ids.FindNamesAsync([topicId])).TryGetValue(topicId, out string? name))
         {
@@ -101,12 +110,12 @@ internal sealed class MetadataHandler(
         }
         TopicReply reply = await heard.FindAsync(name, () => TopicLookup.FindAsync(grains, name));
         return reply.Topic is { } topic && topic.TopicId.Value == topicId
-            ? Describe(topic, context)
+            ? Describe(topic, context, reachable)
             : Refuse(null, topicId, ErrorCode.UnknownTopicId);
     }
 
-    private ResponseTopic Answer(string name, TopicReply reply, KafkaRequestContext context) =>
-        reply.Topic is { } topic ? Describe(topic, context) : Refuse(name, default, reply.Error);
+    private static ResponseTopic Answer(string name, TopicReply reply, KafkaRequestContext context, ListenerBrokers reachable) =>
+        reply.Topic is { } topic ? Describe(topic, context, reachable) : Refuse(name, default, reply.Error);
 
     private static ResponseTopic Refuse(string? name, Guid topicId, ErrorCode error) =>
         new()
@@ -116,19 +125,21 @@ internal sealed class MetadataHandler(
             ErrorCode = (short)error,
         };
 
-    private ResponseTopic Describe(TopicDescription topic, KafkaRequestContext context) =>
-        new()
+    private static ResponseTopic Describe(TopicDescription topic, KafkaRequestContext context, ListenerBrokers reachable)
+    {
+        return new()
         {
             Name = topic.Name,
             TopicId = topic.TopicId.Value,
             IsInternal = TopicName.IsInternal(topic.Name),
-            Partitions =
-            [
-                .. topic.Partitions.Select(partition =>
-                    Describe(partition.Partition, PartitionView.Of(partition, brokers, hidesOffline: context.Version == 0))
-                ),
-            ],
+            Partitions = [.. topic.Partitions.Select(partition => Describe(partition.Partition, ViewOf(partition)))],
         };
+
+        PartitionView ViewOf(PartitionAssignment partition) =>
+            context.Version >= FirstVersionWithListenerErrors
+                ? PartitionView.Through(partition, reachable)
+                : PartitionView.Of(partition, reachable, hidesOffline: context.Version == 0);
+    }
 
     private static MetadataResponse.MetadataResponsePartition Describe(int partition, PartitionView view) =>
         new()

@@ -154,6 +154,11 @@ internal sealed class OffsetFetchHandler(IGrainFactory grains, TopicIdLookup top
         FetchOffsetsReply reply = await grains
             .GetGrain<IConsumerGroupGrain>(GroupKey.Of(groupId))
             .FetchOffsets(wanted, member, terms.IsStable);
+        // After either error, librdkafka does not ask again, and never starts to fetch. A retry here reaches the new coordinator.
+        if (reply.Error is ErrorCode.NotCoordinator or ErrorCode.CoordinatorNotAvailable)
+        {
+            return reply with { Error = ErrorCode.CoordinatorLoadInProgress };
+        }
         if (!terms.Access.IsLimited)
         {
             return reply;

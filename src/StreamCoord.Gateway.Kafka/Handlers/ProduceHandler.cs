@@ -248,9 +248,9 @@ internal sealed class ProduceHandler(
                 bool needsHint = replies[i].Error == ErrorCode.NotLeaderOrFollower && context.Version >= FirstVersionWithHints;
                 LeaderHint? hint = needsHint ? hints.Find(appends[i].Partition) : null;
                 partitions.Add(Describe(appends[i].Partition.Partition, replies[i], hint, context.Version));
-                if (hint is not null)
+                if (hint is not null && hints.Reach(hint, context.Client.Listener) is { } leader)
                 {
-                    AddEndpoint(endpoints, hint.Broker.Through(context.Client.Listener));
+                    AddEndpoint(endpoints, leader);
                 }
             }
             topics.Add(

@@ -47,7 +47,7 @@ internal sealed class ShareAcknowledgeHandler(ShareSessions sessions, ShareTarge
             ],
             NodeEndpoints =
             [
-                .. ShareTargets
+                .. targets
                     .LeadersOf(all, context)
                     .Select(broker => new ShareAcknowledgeResponse.NodeEndpoint
                     {

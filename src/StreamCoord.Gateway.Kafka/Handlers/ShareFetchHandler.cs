@@ -94,7 +94,7 @@ internal sealed class ShareFetchHandler(
             ],
             NodeEndpoints =
             [
-                .. ShareTargets
+                .. targets
                     .LeadersOf(all, context)
                     .Select(broker => new ShareFetchResponse.NodeEndpoint
                     {

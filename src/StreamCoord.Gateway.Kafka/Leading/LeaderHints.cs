@@ -13,6 +13,9 @@ internal sealed class LeaderHints(ILocalPartitions locals, IBrokers brokers, Clu
         locals.FindLeader(partition) is { } leader && leader.Node != identity.NodeId && brokers.Find(leader.Node) is { } broker
             ? new LeaderHint(broker, leader.Epoch)
             : null;
+
+    /// <summary>Returns the leader with the address of a listener; null if it lacks that listener.</summary>
+    public LiveBroker? Reach(LeaderHint hint, string listener) => new ListenerBrokers(brokers, listener).Find(hint.Broker.NodeId);
 }
 
 /// <summary>The current leader of a partition. Immutable.</summary>

@@ -22,6 +22,15 @@ internal sealed record PartitionView(
     /// <summary>The leader id of a partition without a leader.</summary>
     public const int NoLeader = -1;
 
+    /// <summary>The view of a client that can be told that the leader lacks its listener.</summary>
+    public static PartitionView Through(PartitionAssignment partition, ListenerBrokers brokers) =>
+        brokers.LacksListener(partition.Leader)
+            ? Of(partition, brokers) with
+            {
+                Error = ErrorCode.ListenerNotFound,
+            }
+            : Of(partition, brokers);
+
     /// <summary>The view of a partition.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="brokers">The live brokers.</param>

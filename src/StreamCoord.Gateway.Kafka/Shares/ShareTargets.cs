@@ -23,9 +23,9 @@ internal sealed class ShareTargets(ISharePartitions partitions, TopicIdLookup to
     // More than a member can hold in a partition.
     private const int TypesMax = 100_000;
 
-    public static IEnumerable<LiveBroker> LeadersOf(IEnumerable<ShareTarget> targets, KafkaRequestContext context) =>
+    public IEnumerable<LiveBroker> LeadersOf(IEnumerable<ShareTarget> targets, KafkaRequestContext context) =>
         targets
-            .Select(target => target.Hint?.Broker.Through(context.Client.Listener))
+            .Select(target => target.Hint is { } hint ? hints.Reach(hint, context.Client.Listener) : null)
             .OfType<LiveBroker>()
             .DistinctBy(broker => broker.NodeId);
 

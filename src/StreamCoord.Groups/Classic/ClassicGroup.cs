@@ -452,12 +452,17 @@ public sealed class ClassicGroup : IGroup
             RebalanceOrComplete(nowMs);
             return;
         }
+        HashSet<string> formerTopics = TopicsOf(member);
         member.Take(request);
         _members.SetProtocols(member, request.Protocols);
         Renew(member, nowMs);
-        if (_members.SelectProtocol() != Protocol)
+        string? change =
+            _members.SelectProtocol() != Protocol ? "another assignor"
+            : !formerTopics.SetEquals(TopicsOf(member)) ? "other topics"
+            : null;
+        if (change is not null)
         {
-            _reasons.Add(member, "restarted with another assignor", request.Reason);
+            _reasons.Add(member, $"restarted with {change}", request.Reason);
             Await(token, member);
             PrepareRebalance(nowMs);
             return;
@@ -478,6 +483,10 @@ public sealed class ClassicGroup : IGroup
         SubscribedTopics = _members.ReadTopics(ProtocolType, Protocol);
         Write(new PendingWrite(Generation, null, new JoinAnswered(token, reply)), member => member.Assignment);
     }
+
+    // The rest of a subscription changes with every restart, and other protocol types have no topics.
+    private HashSet<string> TopicsOf(GroupMember member) =>
+        ProtocolType == ConsumerProtocol.ProtocolType ? [.. ConsumerProtocol.ReadSubscription(member.MetadataOf(Protocol).Span) ?? []] : [];
 
     private void Update(RequestToken token, JoinGroupRequest request, GroupMember member)
     {

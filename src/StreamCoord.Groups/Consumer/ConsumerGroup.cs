@@ -115,7 +115,7 @@ public sealed class ConsumerGroup : IGroup
         }
         ConsumerHeartbeatRequest named = request.MemberId.Length > 0 ? request : request with { MemberId = fresh.ToString("n") };
         bool isLeaving = request.Epoch < GroupEpoch.Joining;
-        if ((isLeaving ? CheckNames(named) : CheckMember(named)) is { } refusal)
+        if ((isLeaving ? CheckNames(named) : CheckMember(named) ?? CheckKeptPattern(named)) is { } refusal)
         {
             return ConsumerHeartbeatReply.Refused(refusal.Error, refusal.Message!);
         }
@@ -172,7 +172,15 @@ public sealed class ConsumerGroup : IGroup
     }
 
     /// <inheritdoc/>
-    public GroupReply CheckCommit(CommitOffsetsRequest request, long nowMs)
+    GroupReply IGroup.CheckCommit(CommitOffsetsRequest request, long nowMs) => CheckCommit(request, TopicImage.Empty);
+
+    /// <summary>
+    /// A member's epoch can rise while its commit is in flight, and a refused commit aborts its transaction. So an older epoch is accepted
+    /// for the partitions that the member has held since then (KIP-1251).
+    /// </summary>
+    /// <param name="request">The request.</param>
+    /// <param name="image">The current topics, for offsets without a topic id.</param>
+    public GroupReply CheckCommit(CommitOffsetsRequest request, TopicImage image)
     {
         if (_isDead)
         {
@@ -182,9 +190,14 @@ public sealed class ConsumerGroup : IGroup
         {
             return GroupReply.Done;
         }
-        return _members.Find(request.MemberId) is { Classic: null } && !request.KnowsMemberEpochs
-            ? _refusals.OldCommit
-            : CheckEpochOf(request.MemberId, new GroupEpoch(request.GenerationId));
+        (var epoch, MemberProgress progress) = (new GroupEpoch(request.GenerationId), _members.State.ProgressOf(request.MemberId));
+        return _members.Find(request.MemberId) is { Classic: null } && !request.KnowsMemberEpochs ? _refusals.OldCommit
+            : epoch < progress.Epoch && request.Offsets.Count > 0 && request.Offsets.All(WasHeld) ? GroupReply.Done
+            : CheckEpochOf(request.MemberId, epoch);
+
+        bool WasHeld(OffsetToCommit offset) =>
+            (offset.TopicId ?? image.Find(offset.Partition.Topic)?.TopicId) is { } topicId
+            && progress.HeldSince(new(topicId, offset.Partition.Partition)) <= epoch;
     }
 
     /// <inheritdoc/>
@@ -315,6 +328,14 @@ public sealed class ConsumerGroup : IGroup
             ? _refusals.Full(_options.ConsumerMembersMax)
             : null;
     }
+
+    // A stored pattern that this build cannot parse matches nothing. Its member must not wait for topics without an error.
+    private GroupReply? CheckKeptPattern(ConsumerHeartbeatRequest request) =>
+        request.TopicPattern is null
+        && _members.Find(request.MemberId)?.TopicPattern is { } pattern
+        && _members.Topics.FindProblem(pattern) is { } problem
+            ? ConsumerRefusals.BadPattern(pattern, problem)
+            : null;
 
     /// <summary>Checks that the member id and instance id identify the same member.</summary>
     private GroupReply? CheckNames(ConsumerHeartbeatRequest request)

@@ -85,7 +85,7 @@ internal sealed class ConsumerMembers
     /// <param name="image">The current topics.</param>
     public void NoteTopics(bool areOthers, TopicImage image)
     {
-        if (!areOthers && _image?.Version == image.Version)
+        if (!areOthers && image.IsSameAs(_image))
         {
             return;
         }
@@ -95,7 +95,7 @@ internal sealed class ConsumerMembers
         {
             if (!areOthers)
             {
-                Reasons.Add("A subscribed topic was created, deleted or given more partitions.");
+                Reasons.Add("A subscribed topic was created, deleted or given more partitions, or its ACLs changed.");
             }
             Emit(new GroupEpochChange(new GroupMark(Epoch.Next(), hash)));
         }

@@ -1,4 +1,5 @@
 using StreamCoord.Groups.Consumer.Assignors;
+using StreamCoord.Patterns;
 
 namespace StreamCoord.Groups.Consumer;
 
@@ -80,7 +81,7 @@ internal static class HeartbeatChecks
         {
             return ConsumerRefusals.BadAssignor(assignor, PartitionAssignors.Names);
         }
-        return request.TopicPattern is { Length: > 0 } pattern && TopicPattern.TryParse(pattern, out _) is { } problem
+        return request.TopicPattern is { Length: > 0 } pattern && Re2Pattern.TryParse(pattern, out _) is { } problem
             ? ConsumerRefusals.BadPattern(pattern, problem)
             : null;
     }

@@ -23,6 +23,9 @@ public sealed record MemberSubscription
     /// <summary>The regular expression for further topics, or null.</summary>
     public string? TopicPattern { get; init; }
 
+    /// <summary>The client whose ACLs limit the pattern's topics; null without a pattern, or if no ACLs apply.</summary>
+    internal Subscriber? Subscriber { get; init; }
+
     /// <summary>The time allowed for revoking partitions.</summary>
     public int RebalanceTimeoutMs { get; init; } = -1;
 
@@ -42,6 +45,7 @@ public sealed record MemberSubscription
             ClientHost = request.ClientHost,
             TopicNames = request.TopicNames is { } names ? [.. names.Distinct().Order(StringComparer.Ordinal)] : TopicNames,
             TopicPattern = request.TopicPattern is { } pattern ? (pattern.Length == 0 ? null : pattern) : TopicPattern,
+            Subscriber = (request.TopicPattern ?? TopicPattern) is null or "" ? null : request.Subscriber ?? Subscriber,
             RebalanceTimeoutMs = request.RebalanceTimeoutMs == -1 ? RebalanceTimeoutMs : request.RebalanceTimeoutMs,
             Assignor = request.Assignor ?? Assignor,
             Classic = null,
@@ -60,9 +64,9 @@ public sealed record MemberSubscription
             Classic = new ClassicTraits(request.SessionTimeoutMs, request.Protocols),
         };
 
-    /// <summary>Returns true if the topic names and pattern are equal.</summary>
+    /// <summary>Returns true if the topic names, the pattern and its client are equal.</summary>
     public bool ReadsTheSameAs(MemberSubscription other) =>
-        TopicPattern == other.TopicPattern && TopicNames.SequenceEqual(other.TopicNames);
+        TopicPattern == other.TopicPattern && Subscriber == other.Subscriber && TopicNames.SequenceEqual(other.TopicNames);
 
     /// <inheritdoc/>
     public bool Equals(MemberSubscription? other) =>

@@ -31,13 +31,20 @@ internal static class Reconciliation
         }
         PartitionSet wanted = target.Except(kept);
         PartitionSet free = wanted.Where(partition => !isHeldByAnother(partition));
+        PartitionSet assigned = kept.Union(free);
         return new MemberProgress(
             targetEpoch,
             progress.Epoch == targetEpoch ? progress.PreviousEpoch : progress.Epoch,
             free.Count == wanted.Count ? MemberState.Stable : MemberState.Unreleased,
-            kept.Union(free),
+            assigned,
             PartitionSet.Empty
-        );
+        )
+        {
+            AssignedAt = assigned.ToDictionary(
+                partition => partition,
+                partition => kept.Contains(partition) ? progress.HeldSince(partition)!.Value : targetEpoch
+            ),
+        };
     }
 
     private static bool StillHas(PartitionSet? owned, PartitionSet partitions) => owned is null || owned.Overlaps(partitions);

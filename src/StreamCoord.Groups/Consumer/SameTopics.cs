@@ -1,6 +1,6 @@
 namespace StreamCoord.Groups.Consumer;
 
-/// <summary>Compares subscriptions by topic names and pattern only.</summary>
+/// <summary>Compares subscriptions by what decides their topics.</summary>
 internal sealed class SameTopics : IEqualityComparer<MemberSubscription>
 {
     public static SameTopics Comparer { get; } = new();

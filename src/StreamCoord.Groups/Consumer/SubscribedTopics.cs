@@ -1,12 +1,16 @@
+using StreamCoord.Patterns;
+
 namespace StreamCoord.Groups.Consumer;
 
 /// <summary>
-/// The topics that a group's members subscribe to, by name or pattern. Pattern matches are cached per topic image. Not thread-safe.
+/// The topics that a group's members subscribe to, by name or pattern. A member's pattern leaves out the topics that its client may not
+/// describe. Pattern matches are cached per topic image. Not thread-safe.
 /// </summary>
 internal sealed class SubscribedTopics
 {
     private readonly Dictionary<string, int> _names = [];
-    private readonly Dictionary<string, CountedPattern> _patterns = [];
+    private readonly Dictionary<string, SharedPattern> _patterns = [];
+    private readonly Dictionary<(string Pattern, Subscriber? Client), View> _views = [];
 
     /// <summary>Replaces a member's subscription. The old one is null for a new member, and the new one for a removed member.</summary>
     public void Move(MemberSubscription? before, MemberSubscription? after)
@@ -22,68 +26,113 @@ internal sealed class SubscribedTopics
                 _names.Remove(name);
             }
         }
-        Add(after?.TopicPattern);
-        Remove(before?.TopicPattern);
+        if (after?.TopicPattern is { } added)
+        {
+            Add(added, after.Subscriber);
+        }
+        if (before?.TopicPattern is { } removed)
+        {
+            Remove(removed, before.Subscriber);
+        }
     }
 
-    /// <summary>True when any member reads the topic.</summary>
-    public bool Contains(string topic) =>
-        _names.ContainsKey(topic) || _patterns.Values.Any(counted => counted.Pattern?.Matches(topic) ?? false);
+    /// <summary>True when any member reads the topic, or would if the ACLs allowed it.</summary>
+    public bool Contains(string topic) => _names.ContainsKey(topic) || _patterns.Values.Any(pattern => pattern.Matches(topic));
+
+    /// <summary>Returns why a member's pattern, which another build has stored, is not valid. Otherwise returns null.</summary>
+    public string? FindProblem(string pattern) => _patterns[pattern].Problem;
 
     /// <summary>Returns the existing topics that a subscription matches, sorted by name.</summary>
     public IReadOnlyList<ImageTopic> Resolve(MemberSubscription subscription, TopicImage image)
     {
         IEnumerable<string> names = subscription.TopicPattern is { } pattern
-            ? subscription.TopicNames.Union(MatchesOf(pattern, image)).Order(StringComparer.Ordinal)
+            ? subscription.TopicNames.Union(_views[(pattern, subscription.Subscriber)].In(image).Allowed).Order(StringComparer.Ordinal)
             : subscription.TopicNames;
         return [.. names.Select(image.Find).OfType<ImageTopic>()];
     }
 
-    /// <summary>Hashes the subscribed topics' names, ids and partition counts. Returns 0 if there are none.</summary>
-    public long Hash(TopicImage image) => image.Hash(_names.Keys.Union(_patterns.Keys.SelectMany(pattern => MatchesOf(pattern, image))));
-
-    private void Add(string? pattern)
+    /// <summary>
+    /// Hashes the subscribed topics' names, ids and partition counts, and which clients are denied them. Returns 0 if there are none.
+    /// </summary>
+    public long Hash(TopicImage image)
     {
-        if (pattern is null)
-        {
-            return;
-        }
-        if (!_patterns.TryGetValue(pattern, out CountedPattern? counted))
-        {
-            // A pattern stored by another build may no longer parse. It then matches nothing.
-            TopicPattern.TryParse(pattern, out TopicPattern? parsed);
-            _patterns.Add(pattern, counted = new CountedPattern(parsed));
-        }
-        counted.Members++;
+        View[] views = [.. _views.OrderBy(pair => $"{pair.Key}", StringComparer.Ordinal).Select(pair => pair.Value.In(image))];
+        HashSet<string> read = [.. _names.Keys, .. views.SelectMany(view => view.Allowed)];
+        long denials = views.Aggregate(0L, (hash, view) => unchecked(31 * (hash + image.Hash(view.Denied.Where(read.Contains)))));
+        return unchecked(image.Hash(read) + denials);
     }
 
-    private void Remove(string? pattern)
+    private void Add(string text, Subscriber? client)
     {
-        if (pattern is not null && --_patterns[pattern].Members == 0)
+        if (!_patterns.TryGetValue(text, out SharedPattern? pattern))
         {
-            _patterns.Remove(pattern);
+            _patterns.Add(text, pattern = new SharedPattern(text));
+        }
+        if (!_views.TryGetValue((text, client), out View? view))
+        {
+            _views.Add((text, client), view = new View(pattern, client));
+        }
+        pattern.Members++;
+        view.Members++;
+    }
+
+    private void Remove(string text, Subscriber? client)
+    {
+        if (--_views[(text, client)].Members == 0)
+        {
+            _views.Remove((text, client));
+        }
+        if (--_patterns[text].Members == 0)
+        {
+            _patterns.Remove(text);
         }
     }
 
-    private IReadOnlyList<string> MatchesOf(string pattern, TopicImage image)
+    private sealed class SharedPattern
     {
-        CountedPattern counted = _patterns[pattern];
-        if (counted.MatchedVersion != image.Version)
-        {
-            counted.MatchedVersion = image.Version;
-            counted.Matches = counted.Pattern is { } parsed ? [.. image.Names.Where(parsed.Matches)] : [];
-        }
-        return counted.Matches;
-    }
+        private readonly Re2Pattern? _parsed;
+        private TopicImage _image = TopicImage.Empty;
+        private HashSet<string> _matches = [];
 
-    private sealed class CountedPattern(TopicPattern? pattern)
-    {
-        public TopicPattern? Pattern { get; } = pattern;
+        public SharedPattern(string text) => Problem = Re2Pattern.TryParse(text, out _parsed);
+
+        public string? Problem { get; }
 
         public int Members { get; set; }
 
-        public long MatchedVersion { get; set; } = -1;
+        // A pattern can be costly, so each name is matched once.
+        public bool Matches(string topic) => _image.Find(topic) is null ? _parsed?.Matches(topic) == true : _matches.Contains(topic);
 
-        public IReadOnlyList<string> Matches { get; set; } = [];
+        public HashSet<string> MatchesIn(TopicImage image)
+        {
+            if (_image.Version != image.Version)
+            {
+                _matches = [.. image.Names.Where(Matches)];
+                _image = image;
+            }
+            return _matches;
+        }
+    }
+
+    /// <summary>A pattern's matches, divided by the permissions of one client.</summary>
+    private sealed class View(SharedPattern pattern, Subscriber? client)
+    {
+        private TopicImage? _image;
+
+        public int Members { get; set; }
+
+        public IEnumerable<string> Allowed { get; private set; } = [];
+
+        public IEnumerable<string> Denied { get; private set; } = [];
+
+        public View In(TopicImage image)
+        {
+            if (!image.IsSameAs(_image))
+            {
+                ILookup<bool, string> matches = pattern.MatchesIn(image).ToLookup(topic => image.Shows(topic, client));
+                (_image, Allowed, Denied) = (image, matches[true], matches[false]);
+            }
+            return this;
+        }
     }
 }

@@ -28,6 +28,9 @@ public sealed class TopicImage
     /// <summary>Starts at 0 and increments with each change.</summary>
     public long Version { get; }
 
+    // Null if no ACLs apply.
+    private ITopicPermissions? Permissions { get; init; }
+
     /// <summary>The names of all topics, in no order.</summary>
     public IEnumerable<string> Names => _byName.Keys;
 
@@ -74,6 +77,15 @@ public sealed class TopicImage
                 .Where(partition => Find(partition.Topic) is not null)
                 .Select(partition => new TopicIdPartition(Find(partition.Topic)!.TopicId, partition.Partition))
         );
+
+    /// <summary>Returns the same topics, of which a client sees those that it may describe.</summary>
+    internal TopicImage Under(ITopicPermissions permissions) => new(Version, _byName, _byId) { Permissions = permissions };
+
+    /// <summary>Whether a client may see a topic. No ACLs apply to a null client.</summary>
+    internal bool Shows(string topic, Subscriber? client) => client is null || Permissions?.MayDescribe(client, topic) != false;
+
+    /// <summary>Whether neither the topics nor the permissions have changed since an earlier image.</summary>
+    internal bool IsSameAs(TopicImage? earlier) => earlier?.Version == Version && ReferenceEquals(earlier.Permissions, Permissions);
 
     /// <summary>Hashes the names, ids and partition counts of the topics that exist; 0 if none does. The value is stored.</summary>
     internal long Hash(IEnumerable<string> distinctNames)

@@ -23,6 +23,11 @@ public static class ConsumerGroupRecords
     private const short ValueVersion = 0;
     private const uint TopicsHashTag = 0;
     private const uint ClassicTraitsTag = 0;
+    private const uint AssignmentEpochsTag = 0;
+
+    /// <summary>Our own field, far above Kafka's.</summary>
+    private const uint SubscriberTag = 10_000;
+
     private const sbyte IsThere = 1;
 
     /// <summary>The key of a change.</summary>
@@ -87,7 +92,7 @@ public static class ConsumerGroupRecords
                 GroupKey => new GroupEpochChange(isForgotten ? null : ReadMark(ref values)),
                 MemberKey => new SubscriptionChange(memberId, isForgotten ? null : ReadSubscription(ref values)),
                 TargetEpochKey => new TargetEpochChange(isForgotten ? null : new GroupEpoch(values.Int32())),
-                TargetKey => new TargetChange(memberId, isForgotten ? null : ReadPartitions(ref values)),
+                TargetKey => new TargetChange(memberId, isForgotten ? null : ReadPartitions(ref values, assignedAt: null)),
                 _ => new ProgressChange(memberId, isForgotten ? null : ReadProgress(ref values)),
             }
         );
@@ -138,13 +143,36 @@ public static class ConsumerGroupRecords
         writer.String(subscription.TopicPattern);
         writer.Int32(subscription.RebalanceTimeoutMs);
         writer.String(subscription.Assignor);
-        if (subscription.Classic is not { } classic)
+        // A classic member has no pattern, so there is at most one tagged field.
+        if (subscription.Classic is { } classic)
+        {
+            writer.Varint(1);
+            writer.Tagged(ClassicTraitsTag, ToBytes(classic));
+        }
+        else if (subscription.Subscriber is { } client)
+        {
+            writer.Varint(1);
+            writer.Tagged(SubscriberTag, ToBytes(client));
+        }
+        else
         {
             writer.NoTags();
-            return;
         }
-        writer.Varint(1);
-        writer.Tagged(ClassicTraitsTag, ToBytes(classic));
+    }
+
+    private static byte[] ToBytes(Subscriber client)
+    {
+        var writer = new FlexibleBytesWriter();
+        writer.String(client.Principal);
+        writer.String(client.Host);
+        writer.Array(client.ClaimedRoles, writer.String);
+        return writer.ToArray();
+    }
+
+    private static Subscriber? ReadSubscriber(ReadOnlySpan<byte> bytes)
+    {
+        var reader = new FlexibleSpanReader(bytes);
+        return bytes.IsEmpty ? null : new(reader.String(), reader.String(), reader.Array((ref roles) => roles.String()));
     }
 
     private static byte[] ToBytes(ClassicTraits classic)
@@ -199,7 +227,7 @@ public static class ConsumerGroupRecords
         {
             names[i] = reader.String();
         }
-        return new MemberSubscription
+        var subscription = new MemberSubscription
         {
             InstanceId = instanceId,
             RackId = rackId,
@@ -209,7 +237,12 @@ public static class ConsumerGroupRecords
             TopicPattern = reader.NullableString(),
             RebalanceTimeoutMs = reader.Int32(),
             Assignor = reader.NullableString(),
+        };
+        FlexibleSpanReader sameTags = reader;
+        return subscription with
+        {
             Classic = ReadClassic(reader.Tag(ClassicTraitsTag)),
+            Subscriber = ReadSubscriber(sameTags.Tag(SubscriberTag)),
         };
     }
 
@@ -218,8 +251,8 @@ public static class ConsumerGroupRecords
         writer.Int32(progress.Epoch.Value);
         writer.Int32(progress.PreviousEpoch.Value);
         writer.Int8((sbyte)progress.State);
-        WritePartitions(writer, progress.Assigned);
-        WritePartitions(writer, progress.Revoking);
+        WritePartitions(writer, progress.Assigned, progress);
+        WritePartitions(writer, progress.Revoking, progress);
         writer.NoTags();
     }
 
@@ -227,38 +260,55 @@ public static class ConsumerGroupRecords
     {
         (var epoch, var previous) = (new GroupEpoch(reader.Int32()), new GroupEpoch(reader.Int32()));
         var state = (MemberState)reader.Int8();
+        Dictionary<TopicIdPartition, GroupEpoch> assignedAt = [];
         return Enum.IsDefined(state)
-            ? new MemberProgress(epoch, previous, state, ReadPartitions(ref reader), ReadPartitions(ref reader))
+            ? new MemberProgress(epoch, previous, state, ReadPartitions(ref reader, assignedAt), ReadPartitions(ref reader, assignedAt))
+            {
+                AssignedAt = assignedAt,
+            }
             : throw new GroupFormatException($"A member of a group has the state {(int)state}, which this build does not know.");
     }
 
-    private static void WritePartitions(FlexibleBytesWriter writer, PartitionSet partitions)
+    private static void WritePartitions(FlexibleBytesWriter writer, PartitionSet partitions, MemberProgress? holder = null)
     {
         IReadOnlyList<TopicPartitions> topics = partitions.ToTopics();
         writer.Count(topics.Count);
         foreach (TopicPartitions topic in topics)
         {
             writer.Uuid(topic.TopicId.Value);
-            writer.Count(topic.Partitions.Count);
-            foreach (int partition in topic.Partitions)
+            writer.Array(topic.Partitions, writer.Int32);
+            if (holder is null)
             {
-                writer.Int32(partition);
+                writer.NoTags();
+                continue;
             }
-            writer.NoTags();
+            var epochs = new FlexibleBytesWriter();
+            epochs.Array(topic.Partitions, partition => epochs.Int32(holder.HeldSince(new(topic.TopicId, partition))!.Value.Value));
+            writer.Varint(1);
+            writer.Tagged(AssignmentEpochsTag, epochs.ToArray());
         }
     }
 
-    private static PartitionSet ReadPartitions(ref FlexibleSpanReader reader)
+    private static PartitionSet ReadPartitions(ref FlexibleSpanReader reader, Dictionary<TopicIdPartition, GroupEpoch>? assignedAt)
     {
         List<TopicIdPartition> partitions = [];
         for (int topics = reader.Count(); topics > 0; topics--)
         {
             var topicId = new TopicId(reader.Uuid());
+            int first = partitions.Count;
             for (int left = reader.Count(); left > 0; left--)
             {
                 partitions.Add(new TopicIdPartition(topicId, reader.Int32()));
             }
-            reader.SkipTags();
+            ReadOnlySpan<byte> tagged = reader.Tag(AssignmentEpochsTag);
+            var epochs = new FlexibleSpanReader(tagged);
+            if (assignedAt is not null && !tagged.IsEmpty && epochs.NullableCount() == partitions.Count - first)
+            {
+                foreach (TopicIdPartition partition in partitions.Skip(first))
+                {
+                    assignedAt[partition] = new GroupEpoch(epochs.Int32());
+                }
+            }
         }
         return PartitionSet.From(partitions);
     }

@@ -18,6 +18,9 @@ public sealed record GrainRight(
     /// <summary>Whether the first argument is the caller's identity. The silo overwrites it, because the app could forge it.</summary>
     public bool NamesCaller { get; init; }
 
+    /// <summary>Returns the first argument with the caller's identity in it; null if the method needs none.</summary>
+    public Func<OutsideCall, object>? Identify { get; init; }
+
     /// <summary>
     /// Replaces an allowed call with another call on the same grain if the original needs a further permission. If it is null or returns
     /// null, the original call runs.

@@ -119,7 +119,14 @@ public static class GrainRights
             nameof(IConsumerGroupGrain.ConsumerHeartbeat),
             call => Both(MayRead(call), call.Topics(AclOperation.Describe, call.Argument<ConsumerHeartbeatRequest>(0).TopicNames ?? [])),
             ConsumerHeartbeatReply.Refused
-        );
+        )
+        {
+            Identify = call =>
+                call.Argument<ConsumerHeartbeatRequest>(0) with
+                {
+                    Subscriber = new($"{call.Access.Caller.Principal}", call.Access.Caller.Host, []),
+                },
+        };
         yield return new(
             grain,
             nameof(IConsumerGroupGrain.DescribeConsumers),

@@ -1,4 +1,8 @@
+using System.Reflection;
 using StreamCoord.Gateway.Kafka.Handlers;
+using StreamCoord.Gateway.Kafka.Tests.Security;
+using StreamCoord.Groups;
+using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Handlers;
@@ -43,6 +47,42 @@ public sealed class FailOverErrorTests
         Assert.Equal(ErrorCode.NotLeaderOrFollower, OlderErrors.OfFetch(ErrorCode.KafkaStorageError, 5));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, OlderErrors.OfProduce(ErrorCode.KafkaStorageError, 3));
         Assert.Equal(ErrorCode.KafkaStorageError, OlderErrors.OfProduce(ErrorCode.KafkaStorageError, 4));
+    }
+
+    [Theory]
+    [InlineData(ErrorCode.NotCoordinator)]
+    [InlineData(ErrorCode.CoordinatorNotAvailable)]
+    public async Task AnOffsetFetch_GetsAnErrorThatLibrdkafkaRetries(ErrorCode cause)
+    {
+        var handler = new OffsetFetchHandler(MovingCoordinator.Create<IGrainFactory>(cause), topicIds: null!);
+        await using var connection = new ConnectionHarness(new KafkaGatewayOptions(), handler);
+        var request = new OffsetFetchRequest { GroupId = "g", Groups = [new() { GroupId = "g" }] };
+
+        OffsetFetchResponse single = await connection.AskAsync<OffsetFetchRequest, OffsetFetchResponse>(request, 7);
+        OffsetFetchResponse batched = await connection.AskAsync<OffsetFetchRequest, OffsetFetchResponse>(request, 9);
+
+        Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (ErrorCode)single.ErrorCode);
+        Assert.Equal(ErrorCode.CoordinatorLoadInProgress, (ErrorCode)Assert.Single(batched.Groups).ErrorCode);
+    }
+
+#pragma warning disable CA1852 // DispatchProxy subclasses this type.
+    internal class MovingCoordinator : DispatchProxy
+#pragma warning restore CA1852
+    {
+        private ErrorCode _error;
+
+        public static T Create<T>(ErrorCode error)
+            where T : class
+        {
+            T proxy = Create<T, MovingCoordinator>();
+            ((MovingCoordinator)(object)proxy)._error = error;
+            return proxy;
+        }
+
+        protected override object Invoke(MethodInfo? targetMethod, object?[]? args) =>
+            targetMethod!.ReturnType == typeof(IConsumerGroupGrain)
+                ? Create<IConsumerGroupGrain>(_error)
+                : Task.FromResult(new FetchOffsetsReply(_error, "The coordinator moves.", []));
     }
 
     private sealed class FrozenTime : TimeProvider

@@ -31,8 +31,6 @@ public sealed class KafkaJsonTests
 
         Assert.Equal(new LiveBroker(new NodeId(2), "::1", 9092, "r1", "h:8080"), read with { Addresses = [] });
         Assert.Equal([new BrokerAddress("INSIDE", "::1", 9092), new BrokerAddress("OUTSIDE", "b", 9093)], read.Addresses);
-        Assert.Equal(("b", 9093), (read.Through("OUTSIDE").Host, read.Through("OUTSIDE").Port));
-        Assert.Equal(("::1", 9092), (read.Through("UNKNOWN").Host, read.Through("UNKNOWN").Port));
     }
 
     [Theory]

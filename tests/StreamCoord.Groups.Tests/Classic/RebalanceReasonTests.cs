@@ -33,7 +33,7 @@ public sealed class RebalanceReasonTests
         Assert.Equal(
             [
                 "Member a of client c at h joined.",
-                "A subscribed topic was created, deleted or given more partitions.",
+                "A subscribed topic was created, deleted or given more partitions, or its ACLs changed.",
                 "Member a of client c at h timed out: it sent no heartbeat within session.timeout.ms.",
             ],
             harness.Group.TakeReasons()

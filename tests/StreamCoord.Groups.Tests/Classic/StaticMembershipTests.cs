@@ -86,6 +86,24 @@ public sealed class StaticMembershipTests
     }
 
     [Fact]
+    public void SuccessorWithOtherTopics_Rebalances_ButNotOneThatListsThemInAnotherOrder()
+    {
+        JoinGroupReply[] members = _group.Form(
+            GroupHarness.Request(),
+            GroupHarness.Request(instanceId: "i", protocols: GroupHarness.Protocol("range", "t", "u"))
+        );
+        _group.Join("", "i", GroupHarness.Protocol("range", "u", "t"));
+        Assert.Equal(GroupState.Stable, _group.Group.State);
+
+        // The group as a whole reads the same topics as before.
+        RequestToken successor = _group.Join("", "i", GroupHarness.Protocol("range", "u"));
+
+        Assert.Equal(ErrorCode.RebalanceInProgress, _group.Heartbeat(members[0]));
+        _group.Join(members[0].MemberId);
+        Assert.Equal(2, _group.Joined(successor).GenerationId);
+    }
+
+    [Fact]
     public void SuccessorWhileTheLeaderAssigns_Rebalances()
     {
         RequestToken[] joins = [_group.Join(instanceId: "i"), _group.Join()];

@@ -26,7 +26,7 @@ internal sealed class ConsumerHarness : IConsumerService
 
     public ConsumerGroupState Durable { get; private set; } = new();
 
-    public TopicImage Image { get; private set; } = TopicImage.Empty;
+    public TopicImage Image { get; set; } = TopicImage.Empty;
 
     public long NowMs { get; set; } = 1_000_000;
 

@@ -377,7 +377,7 @@ public sealed class HeartbeatTests
         ErrorCode CommitOfOldClient(int epoch, string memberId) =>
             Check(new CommitOffsetsRequest(epoch, memberId, null, -1, []) { KnowsMemberEpochs = false });
 
-        ErrorCode Check(CommitOffsetsRequest request) => group.Group.CheckCommit(request, group.NowMs).Error;
+        ErrorCode Check(CommitOffsetsRequest request) => group.Group.CheckCommit(request, group.Image).Error;
     }
 
     private static long PassAll(ConsumerHarness group)

@@ -89,11 +89,25 @@ public sealed class ConsumerGroupRecordsTests
     [Fact]
     public void CurrentAssignment_IsRecord8()
     {
+        const string Head = "0000" + "00000004" + "00000003" + "01" + "01";
         var progress = new MemberProgress(new GroupEpoch(4), new GroupEpoch(3), MemberState.Unrevoked, PartitionSet.Empty, Partitions);
         Check(
             "0008" + "000167" + "00016D",
-            "0000" + "00000004" + "00000003" + "01" + "01" + PartitionBytes + "00",
-            new ProgressChange("m", progress)
+            Head + PartitionBytes[..^2] + "01" + "00" + "09" + "03" + "00000002" + "00000004" + "00",
+            new ProgressChange(
+                "m",
+                progress with
+                {
+                    AssignedAt = new Dictionary<TopicIdPartition, GroupEpoch> { [new(Topic, 1)] = new(2) },
+                }
+            )
+        );
+
+        // Without assignment epochs, each partition counts as assigned in the member epoch.
+        byte[] plain = Convert.FromHexString(Head + PartitionBytes + "00");
+        Assert.Equal(
+            new ProgressChange("m", progress),
+            ConsumerGroupRecords.Read(Convert.FromHexString("000800016700016D"), plain, false)!.Value.Change
         );
     }
 

@@ -8,8 +8,8 @@ namespace StreamCoord.Grains.Brokers;
 
 /// <summary>
 /// The live brokers. Their registrations, kept current by a watch, only supply the addresses: membership decides who is alive, as it does
-/// for leadership. So a dead silo is left out before its session expires, and one that has lost only its session stays listed. One per
-/// silo; thread-safe.
+/// for leadership. So a dead silo leads nothing, although it is listed until its session expires, and one that has lost only its session
+/// stays alive. One per silo; thread-safe.
 /// </summary>
 /// <remarks>If this silo has a gateway that knows its listen address, the silo is listed even before it registers.</remarks>
 internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<ISiloLifecycle>, IDisposable
@@ -60,6 +60,9 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
 
     /// <inheritdoc/>
     public IReadOnlyList<LiveBroker> Alive => Current.Alive;
+
+    /// <inheritdoc/>
+    public IReadOnlyList<LiveBroker> Listed => Current.Listed;
 
     /// <inheritdoc/>
     public NodeId? Controller => Current.Controller;
@@ -133,7 +136,12 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
     /// <summary>The brokers and the controller registered in the tree.</summary>
     private sealed record Registered(IReadOnlyList<LiveBroker> Brokers, NodeId? Controller);
 
-    private sealed record View(IReadOnlyList<LiveBroker> Alive, IReadOnlyDictionary<NodeId, LiveBroker> ByNode, NodeId? Controller)
+    private sealed record View(
+        IReadOnlyList<LiveBroker> Alive,
+        IReadOnlyList<LiveBroker> Listed,
+        IReadOnlyDictionary<NodeId, LiveBroker> ByNode,
+        NodeId? Controller
+    )
     {
         public static View Of(Registered registered, HashSet<NodeId> nodes, NodeId self, LiveBroker? own)
         {
@@ -147,6 +155,7 @@ internal sealed partial class BrokerDirectory : IBrokers, ILifecycleParticipant<
             }
             return new View(
                 [.. alive.Values.OrderBy(broker => broker.NodeId.Value)],
+                [.. alive.Values.UnionBy(registered.Brokers, broker => broker.NodeId).OrderBy(broker => broker.NodeId.Value)],
                 alive,
                 registered.Controller is { } controller && alive.ContainsKey(controller) ? controller : null
             );

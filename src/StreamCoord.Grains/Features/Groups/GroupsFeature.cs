@@ -57,7 +57,7 @@ internal sealed class GroupsFeature : IFeature
         services.AddSingleton<ITopicNames>(provider => provider.GetRequiredService<TopicImages>());
         services.AddSingleton<OffsetTopics>().AddSingleton<OffsetHistories>().AddSingleton<OffsetExpiry>();
         services.AddSingleton<KeptOffsets>().AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<KeptOffsets>());
-        services.AddSingleton<GroupServices>();
+        services.AddSingleton<VisibleTopics>().AddSingleton<GroupServices>();
         services.AddSingleton<IResetPlanner, ResetPlanner>().AddSingleton<IRecordSkips, RecordSkips>();
         services.AddSingleton<ICapabilityUser, TopicCapabilities>().AddSingleton<ICapabilityUser, GroupCapabilities>();
         services.AddSingleton<CoordinatorCoverage>();

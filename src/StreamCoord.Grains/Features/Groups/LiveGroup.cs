@@ -168,7 +168,7 @@ internal sealed partial class LiveGroup
         }
         if (_consumers is { } consumers && !TryBecomeClassic())
         {
-            JoinGroupReply reply = consumers.Group.Join(request, _around.NewId(), _around.Topics.Current, NowMs);
+            JoinGroupReply reply = consumers.Group.Join(request, _around.NewId(), _around.Visible.Current, NowMs);
             return AnswerAsync(consumers, reply, (error, message) => JoinGroupReply.Refused(error, message, request.MemberId));
         }
         var token = new RequestToken(++_lastToken);
@@ -197,7 +197,7 @@ internal sealed partial class LiveGroup
     {
         if (_consumers is { } consumers)
         {
-            return AnswerAsync(consumers, consumers.Group.Heartbeat(request, _around.Topics.Current, NowMs), (error, message) =>
+            return AnswerAsync(consumers, consumers.Group.Heartbeat(request, _around.Visible.Current, NowMs), (error, message) =>
                 new GroupReply(error, message)
             );
         }
@@ -248,6 +248,12 @@ internal sealed partial class LiveGroup
     /// <summary>Handles a KIP-848 heartbeat. The first such member upgrades a classic group.</summary>
     public Task<ConsumerHeartbeatReply> HeartbeatAsync(ConsumerHeartbeatRequest request)
     {
+        if (!_around.Visible.IsLoaded)
+        {
+            return Task.FromResult(
+                ConsumerHeartbeatReply.Refused(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading the ACLs. Try again.")
+            );
+        }
         if (_consumers is null)
         {
             return UpgradeAsync(request);
@@ -381,7 +387,7 @@ internal sealed partial class LiveGroup
     private GroupReply CheckCommit(CommitOffsetsRequest request) =>
         _group is { Type: GroupType.Classic, State: GroupState.Empty } && request.GenerationId >= 0 && Exists
             ? new(ErrorCode.UnknownMemberId, $"Group '{_group.GroupId}' has no member '{request.MemberId}'. Join the group first.")
-            : _group.CheckCommit(request, NowMs);
+            : _consumers?.Group.CheckCommit(request, _around.Topics.Current) ?? _group.CheckCommit(request, NowMs);
 
     /// <summary>The producers admitted to commit transactional offsets.</summary>
     public TransactionAdmission Transactions => _term.Transactions;
@@ -572,7 +578,7 @@ internal sealed partial class LiveGroup
     }
 
     private ConsumerHeartbeatReply Heartbeat(ConsumerGroup group, ConsumerHeartbeatRequest request) =>
-        group.Heartbeat(request, _around.NewId(), _around.Topics.Current, _around.Configs.TimesOf(_group.GroupId), NowMs);
+        group.Heartbeat(request, _around.NewId(), _around.Visible.Current, _around.Configs.TimesOf(_group.GroupId), NowMs);
 
     private async Task<ConsumerHeartbeatReply> UpgradeAsync(ConsumerHeartbeatRequest request)
     {

@@ -113,6 +113,10 @@ internal sealed partial class OutsideCallGuard(
         {
             context.Request.SetArgument(0, access.ZNodeCaller);
         }
+        if (right.Identify is { } identify)
+        {
+            context.Request.SetArgument(0, identify(call));
+        }
         await context.Invoke();
         if (right.Show is { } show && context.Response is { Result: { } reply })
         {

@@ -55,6 +55,11 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
             await error.WriteLineAsync(IsTool && parsed is not null ? NameFlags(refusal.Message) : refusal.Message);
             return IsTool && parsed is null ? 2 : 1;
         }
+        catch (Exception failure) when (failure is IOException or UnauthorizedAccessException)
+        {
+            await error.WriteLineAsync($"The silo cannot run: {failure.Message}");
+            return 1;
+        }
         catch (DbException lost)
         {
             await error.WriteLineAsync(
@@ -67,9 +72,6 @@ internal sealed class SiloProgram(TextWriter output, TextWriter error)
 
     private async Task ServeAsync(IConfiguration configuration)
     {
-        // Limits client-supplied regular expressions. The first match is quadratic in the size and takes seconds near the default of
-        // 10,000. Set in code, because a project setting would be a string, which the runtime ignores.
-        AppContext.SetData("REGEX_NONBACKTRACKING_MAX_AUTOMATA_SIZE", 2_000);
         WarmUp.Begin();
         FilePermissions.Restrict();
         HomeDirectory.Provide();

@@ -31,6 +31,9 @@ internal sealed record Difference(IKafkaBody Request, short Version, string Path
     /// <summary>Whether the request followed records that were acknowledged before their flush.</summary>
     public bool IsBeforeFlush { get; init; }
 
+    /// <summary>Whether an earlier request of the sequence has rejected a share group's records.</summary>
+    public bool FollowsRejection { get; init; }
+
     /// <summary>Whether the request ends its sequence, and so may be one that the generator otherwise avoids.</summary>
     public bool IsLast { get; init; }
 

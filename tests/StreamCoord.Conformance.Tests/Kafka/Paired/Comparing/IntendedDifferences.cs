@@ -113,6 +113,30 @@ internal static class IntendedDifferences
             )
         ),
         new(
+            "A batch that Java's consumers cannot decompress gets INVALID_RECORD, or CORRUPT_MESSAGE if it is damaged.",
+            "Kafka refuses it too, mostly with UNKNOWN_SERVER_ERROR, which does not name the cause.",
+            In("Produce", Errors, "UNKNOWN_SERVER_ERROR|INVALID_RECORD", "INVALID_RECORD|CORRUPT_MESSAGE", found =>
+                ((ProduceRequest)found.Request).TopicData is [{ PartitionData: [var only] }] && CodecOf(only) != CompressionCodec.None
+            )
+        ),
+        new(
+            "Bytes after the end of a batch's gzip or LZ4 data are refused. Not generated.",
+            "Java ignores them, but other decoders can take them for more records."
+        ),
+        new(
+            "A batch that is compressed again for the topic's `compression.type` has other bytes.",
+            "The records are the same. The libraries differ.",
+            In("Fetch", @".*\.Records\.Bytes", when: found => found.Place.Contains("'recompressed'", StringComparison.Ordinal))
+        ),
+        new(
+            "`compression.gzip.level` can be 0.",
+            "It is gzip's level without compression, which every client reads.",
+            In("IncrementalAlterConfigs", Errors, "INVALID_CONFIG", "NONE", found =>
+                found.Request
+                    is IncrementalAlterConfigsRequest { Resources: [{ Configs: [{ Name: "compression.gzip.level", Value: "0" }] }] }
+            )
+        ),
+        new(
             "If an idempotent producer's first batch to a partition fails, the batches in flight after it get NOT_LEADER_OR_FOLLOWER.",
             "librdkafka would take their success as the acknowledgement of the first.",
             In("Produce", Errors, "OUT_OF_ORDER_SEQUENCE_NUMBER", "NOT_LEADER_OR_FOLLOWER")
@@ -183,6 +207,34 @@ internal static class IntendedDifferences
             )
         ),
         new(
+            "A classic group rebalances when a static member restarts with other topics. Not generated.",
+            "In Kafka, the new topics are not assigned until something else causes a rebalance."
+        ),
+        new(
+            "A member's pattern is resolved at once, with the ACLs of that member's own user. Not generated.",
+            "Kafka can take 10 s for a new topic and 10 minutes for an ACL, and uses the ACLs of any one member for all."
+        ),
+        new(
+            "A pattern cannot name a Unicode script, such as `\\p{Greek}`, and has a [limited size](../limits.md). Not generated.",
+            "Topic names are ASCII. The limit bounds the time and memory of a match."
+        ),
+        new(
+            "Patterns such as `a{*`, `A1\\|(?i)A2` and `(\\|a){1,1000}` work. Not generated.",
+            "They are valid RE2. Kafka's library refuses the first, can lose the flag of the second, and fails on the third."
+        ),
+        new(
+            "A static member that has left and returned cannot commit with an epoch from before it got the partition. Not generated.",
+            "Another member may have committed since. Kafka forgets these epochs when the member leaves."
+        ),
+        new(
+            "While a coordinator moves, OffsetFetch gets COORDINATOR_LOAD_IN_PROGRESS. Not generated.",
+            "After NOT_COORDINATOR or COORDINATOR_NOT_AVAILABLE, librdkafka does not ask again, and never starts to fetch."
+        ),
+        new(
+            "If a coordinator lacks the client's listener, the broker that is asked names itself. Not generated.",
+            "It forwards the requests. In Kafka, the group or transaction is unavailable."
+        ),
+        new(
             "A static member of a consumer group can join again with the member id that it has.",
             "It is the same process, whose response was lost or that was fenced.",
             In("ConsumerGroupHeartbeat", "ErrorCode", "UNRELEASED_INSTANCE_ID", "NONE")
@@ -195,6 +247,16 @@ internal static class IntendedDifferences
         new(
             "A record that has used half of its deliveries is [sent alone](../queues.md#differences-from-kafka). Not generated.",
             "It then cannot use up the deliveries of others."
+        ),
+        new(
+            "A share group has a topic `dlq.GROUP` for its [dead letters](../queues.md), which is listed with the others. Not compared.",
+            "In Kafka, a job that fails is gone."
+        ),
+        new(
+            "While a rejected record is being stored as a dead letter, acknowledging it or a later finished record in another way "
+                + "gives INVALID_RECORD_STATE.",
+            "The start offset waits for the dead letter. Kafka ignores acknowledgements before that offset, and refuses these after it.",
+            In("Share(Fetch|Acknowledge)", Errors, "NONE", "INVALID_RECORD_STATE", found => found.FollowsRejection)
         ),
         new("AlterShareGroupOffsets without topics creates the group. Not generated.", "It is a way to create a queue before its topic."),
         new(
@@ -437,9 +499,10 @@ internal static class IntendedDifferences
 
     public static IntendedDifference? Find(Difference difference) => All.FirstOrDefault(intended => intended.Explains(difference));
 
-    private static bool IsZstd(ProduceRequest.PartitionProduceData partition) =>
-        BatchHeader.TryRead(partition.Records.GetValueOrDefault().Span, out BatchHeader batch)
-        && batch.Compression == CompressionCodec.Zstd;
+    private static bool IsZstd(ProduceRequest.PartitionProduceData partition) => CodecOf(partition) == CompressionCodec.Zstd;
+
+    private static CompressionCodec CodecOf(ProduceRequest.PartitionProduceData partition) =>
+        BatchHeader.TryRead(partition.Records.GetValueOrDefault().Span, out BatchHeader batch) ? batch.Compression : CompressionCodec.None;
 
     private static long NumberIn(string entry, string field) =>
         Regex.Match(entry, $"{field}=([0-9]+)") is { Success: true } match
