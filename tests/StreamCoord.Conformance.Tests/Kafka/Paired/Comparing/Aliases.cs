@@ -15,14 +15,19 @@ internal sealed class Aliases
     private readonly Dictionary<(string Kind, object Id), object> _ours = [];
     private readonly Dictionary<(string Kind, object Id), object> _kafkas = [];
 
-    // For each member of a consumer group, how far Kafka's last epoch was above the silo's.
-    private readonly Dictionary<string, int> _epochShifts = [];
+    // For each member of a consumer group, the silo's epoch for each of Kafka's.
+    private readonly Dictionary<string, SortedList<int, int>> _epochs = [];
 
     public void PairEpochs(ConsumerGroupHeartbeatResponse kafka, ConsumerGroupHeartbeatResponse ours)
     {
         if (kafka is { MemberId: { } member, MemberEpoch: > 0 })
         {
-            _epochShifts[member] = kafka.MemberEpoch - ours.MemberEpoch;
+            SortedList<int, int> paired = _epochs.GetValueOrDefault(member) ?? [];
+            // Higher epochs are those of a group that was deleted.
+            _epochs[member] = new(paired.Where(pair => pair.Key < kafka.MemberEpoch).ToDictionary())
+            {
+                [kafka.MemberEpoch] = ours.MemberEpoch,
+            };
         }
     }
 
@@ -48,7 +53,7 @@ internal sealed class Aliases
     public bool Translate(object request)
     {
         bool isComplete = true;
-        int shift = _epochShifts.GetValueOrDefault(MemberOf(request) ?? "");
+        SortedList<int, int>? epochs = _epochs.GetValueOrDefault(MemberOf(request) ?? "");
         Fields.Rewrite(request, Replace);
         return isComplete;
 
@@ -58,9 +63,9 @@ internal sealed class Aliases
             {
                 return header.HasProducer ? WithProducer(records, (long)Replace("ProducerId", header.ProducerId)) : value;
             }
-            if (field is "MemberEpoch" or "GenerationIdOrMemberEpoch" && value is int epoch and > 0)
+            if (field is "MemberEpoch" or "GenerationIdOrMemberEpoch" or "GenerationId" && value is int epoch and > 0 && epochs is not null)
             {
-                return epoch > shift ? epoch - shift : int.MaxValue;
+                return Translate(epoch, epochs, isOfCommit: field != "MemberEpoch");
             }
             if (KindOf(field, value) is not { } kind)
             {
@@ -73,11 +78,20 @@ internal sealed class Aliases
 
     public static bool IsId(string field, object? value) => KindOf(field, value) is not null;
 
+    // An older epoch in a commit stands for what the member held then. Any other keeps its distance from the member's last.
+    private static int Translate(int epoch, SortedList<int, int> paired, bool isOfCommit)
+    {
+        (int kafkas, int ours) = paired.Last();
+        int translated = isOfCommit && epoch < kafkas ? paired.LastOrDefault(pair => pair.Key <= epoch).Value : epoch - kafkas + ours;
+        return translated > 0 ? translated : int.MaxValue;
+    }
+
     private static string? MemberOf(object request) =>
         request switch
         {
             ConsumerGroupHeartbeatRequest beat => beat.MemberId,
             OffsetCommitRequest commit => commit.MemberId,
+            TxnOffsetCommitRequest commit => commit.MemberId,
             OffsetFetchRequest { Groups: [var group, ..] } => group.MemberId,
             _ => null,
         };

@@ -13,7 +13,7 @@ internal sealed partial class Scope(int number)
 
     public static string Strip(string text) => AnyPrefix.Replace(text, "");
 
-    /// <summary>Removes other sequences' entries and the internal topics from a response's lists.</summary>
+    /// <summary>Removes other sequences' entries, the internal topics and those for dead letters from a response's lists.</summary>
     public void Narrow(object response) =>
         Fields.Rewrite(response, (_, value) => value is Array list ? Fields.Like(list, [.. Fields.Elements(list)!.Where(IsOwn)]) : value);
 
@@ -22,5 +22,6 @@ internal sealed partial class Scope(int number)
 
     private bool IsForeign(string name) =>
         name.StartsWith("__", StringComparison.Ordinal)
+        || name.StartsWith("dlq.", StringComparison.Ordinal)
         || (name is ['s', _, _, _, _, _, _, '-', ..] && !name.StartsWith(Prefix, StringComparison.Ordinal));
 }

@@ -12,7 +12,8 @@ internal sealed record StoredBatch(
     long ProducerId,
     short ProducerEpoch,
     int BaseSequence,
-    string Content
+    string Content,
+    string Bytes
 )
 {
     private const int HeaderBytes = 61;
@@ -34,7 +35,8 @@ internal sealed record StoredBatch(
                     header.ProducerId,
                     header.ProducerEpoch,
                     header.BaseSequence,
-                    header.IsControl ? MarkerOf(batch) : $"{batch.Length} bytes {Checksum(batch[HeaderBytes..]):x4}"
+                    header.IsControl ? MarkerOf(batch) : Decompress(header.Compression, batch[HeaderBytes..]),
+                    header.IsControl || header.Compression == CompressionCodec.None ? "" : Summarize(batch[HeaderBytes..])
                 )
             );
         }
@@ -48,10 +50,17 @@ internal sealed record StoredBatch(
         return reader.MoveNext(out RecordView marker) && marker.Key.Span[^1] == 1 ? "commit" : "abort";
     }
 
-    private static ushort Checksum(ReadOnlySpan<byte> bytes)
+    private static string Decompress(CompressionCodec codec, ReadOnlySpan<byte> records)
+    {
+        using var plain = new PooledBuffer();
+        BatchProblem problem = BatchCompression.Decompress(codec, records, BatchCompression.DecompressedBytesMaxDefault, plain);
+        return problem == BatchProblem.None ? Summarize(plain.WrittenSpan) : $"{problem}";
+    }
+
+    private static string Summarize(ReadOnlySpan<byte> bytes)
     {
         var hash = new HashCode();
         hash.AddBytes(bytes);
-        return (ushort)hash.ToHashCode();
+        return $"{bytes.Length} bytes {(ushort)hash.ToHashCode():x4}";
     }
 }

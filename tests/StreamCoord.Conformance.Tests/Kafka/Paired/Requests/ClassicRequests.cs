@@ -18,7 +18,8 @@ internal static class ClassicRequests
         {
             letter = letter == "a" ? "b" : "a";
         }
-        byte[] subscription = Subscription(draw.Name(draw.Mostly("t0", "t1")), letter);
+        // The static member keeps its topic, since Kafka does not rebalance when it restarts with another.
+        byte[] subscription = Subscription(draw.Name(draw.Mostly("t0", letter == "b" ? "t0" : "t1")), letter);
         int fault = draw.Below(40);
         return new JoinGroupRequest
         {

@@ -8,8 +8,11 @@ internal sealed class Draw(Step step, string prefix, Knowledge known, int waitMs
     /// <summary>A topic that no request deletes. An offset in it keeps a group alive.</summary>
     public const string KeptTopic = "kept";
 
+    /// <summary>The only topic that gets a <c>compression.type</c>.</summary>
+    public const string RecompressedTopic = "recompressed";
+
     /// <summary>A sequence begins by creating the first two.</summary>
-    public static readonly string[] TopicNames = ["t0", "t1", "t2", KeptTopic];
+    public static readonly string[] TopicNames = ["t0", "t1", "t2", KeptTopic, RecompressedTopic];
 
     private readonly Random _random = new(step.Seed);
 

@@ -25,6 +25,9 @@ internal sealed class Knowledge
     public Dictionary<(string Group, string Member), IReadOnlyList<ConsumerGroupHeartbeatResponse.TopicPartitionsData>> Assigned { get; } =
     [];
 
+    /// <summary>The epochs that each member of a consumer group has had since it last left, the oldest first.</summary>
+    public Dictionary<(string Group, string Member), int[]> Epochs { get; } = [];
+
     public Dictionary<(string Group, string Member), IReadOnlyList<StreamsGroupHeartbeatResponse.TaskIds>> Tasks { get; } = [];
 
     public bool MayBeInTransaction { get; private set; }
@@ -41,6 +44,8 @@ internal sealed class Knowledge
     public Dictionary<string, int> ShareEpochs { get; } = [];
 
     public Dictionary<(Guid Topic, int Partition), (long First, long Last)> Acquired { get; } = [];
+
+    public bool HasRejected { get; private set; }
 
     public int DeliveriesMax { get; private set; }
 
@@ -62,6 +67,7 @@ internal sealed class Knowledge
             );
         Consumed.RemoveWhere(_ => !MayBeInTransaction);
         Consumed.UnionWith((request as TxnOffsetCommitRequest)?.Topics.Select(topic => topic.Name) ?? []);
+        HasRejected |= ShareRequests.Rejects(request);
         LearnOfLogs(request, response);
         LearnOfMembers(request, response);
         LearnOfSessions(request, response);
@@ -151,6 +157,10 @@ internal sealed class Knowledge
                 break;
             case (ConsumerGroupHeartbeatRequest beat, ConsumerGroupHeartbeatResponse { ErrorCode: 0 } state):
                 Members[(beat.GroupId, beat.MemberId)] = (beat.MemberId, Math.Max(0, state.MemberEpoch));
+                Epochs[(beat.GroupId, beat.MemberId)] =
+                    state.MemberEpoch > 0
+                        ? [.. Epochs.GetValueOrDefault((beat.GroupId, beat.MemberId), []).Where(had => had > 0).Union([state.MemberEpoch])]
+                        : [0];
                 Assigned[(beat.GroupId, beat.MemberId)] = state.Assignment?.TopicPartitions
                     ?? Assigned.GetValueOrDefault((beat.GroupId, beat.MemberId), []);
                 break;

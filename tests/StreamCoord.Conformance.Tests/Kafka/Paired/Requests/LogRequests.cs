@@ -145,13 +145,19 @@ internal static class LogRequests
         };
     }
 
-    /// <summary>Fills and disposes the builder.</summary>
+    /// <summary>Chooses a codec, and fills and disposes the builder.</summary>
     public static byte[] Batch(Draw draw, RecordBatchBuilder builder)
+    {
+        CompressionCodec codec = draw.Mostly(CompressionCodec.None, Enum.GetValues<CompressionCodec>());
+        builder.Codec = codec == CompressionCodec.Zstd && draw.Version < 7 && !draw.IsLast ? CompressionCodec.Gzip : codec;
+        return Records(draw, builder);
+    }
+
+    /// <summary>Fills and disposes the builder.</summary>
+    public static byte[] Records(Draw draw, RecordBatchBuilder builder)
     {
         using (builder)
         {
-            CompressionCodec codec = draw.Mostly(CompressionCodec.None, Enum.GetValues<CompressionCodec>());
-            builder.Codec = codec == CompressionCodec.Zstd && draw.Version < 7 && !draw.IsLast ? CompressionCodec.Gzip : codec;
             for (int left = draw.Of(1, 1, 2, 3); left > 0; left--)
             {
                 NullableBytes key = draw.Chance(10) ? NullableBytes.Null : new[] { (byte)draw.Below(3) };

@@ -45,6 +45,15 @@ internal static class Sequences
         GroupRequests.Commit,
     ];
 
+    private static readonly RequestKind[] Patterns =
+    [
+        TopicRequests.Create.From(7),
+        .. Times(2, PatternRequests.Deny, PatternRequests.Init),
+        PatternRequests.Allow,
+        .. Times(5, PatternRequests.Subscribe),
+        .. Times(12, PatternRequests.List),
+    ];
+
     // A client keeps to one flow of transactions, and to topic names or topic ids within a fetch session.
     private static readonly (RequestKind[] First, RequestKind[] Then)[] Themes =
     [
@@ -143,6 +152,22 @@ internal static class Sequences
                 ),
             ]
         ),
+        (
+            [CompressionRequests.Begin],
+            [.. Times(6, CompressionRequests.Produce), .. Times(2, CompressionRequests.Configure, CompressionRequests.Fetch)]
+        ),
+        ([TopicRequests.CreateKept, .. Times(8, PatternRequests.Init)], Patterns),
+        (
+            [TopicRequests.CreateKept, GroupRequests.Begin, TransactionRequests.Begin, TransactionRequests.AddOffsets],
+            [
+                TopicRequests.Grow,
+                GroupRequests.FetchOffsets,
+                TransactionRequests.AddOffsets,
+                TransactionRequests.End.UpTo(4),
+                .. Times(12, HeartbeatRequests.Consumer),
+                .. Times(4, EpochRequests.Commit, EpochRequests.CommitInTransaction),
+            ]
+        ),
     ];
 
     /// <summary>The same seed gives the same steps, in any of the given versions. Consecutive seeds take the themes in turn.</summary>
@@ -150,6 +175,7 @@ internal static class Sequences
     {
         var random = new Random(seed);
         (RequestKind[] first, RequestKind[] then) = Themes[(uint)seed % Themes.Length];
+        bool isLimited = then == Patterns;
         then = [.. then.Where(kind => VersionsOf(kind).Length > 0)];
         int pipelinedPercent = random.GetItems([0, 50, 100], 1)[0];
         RequestKind[] kinds = [TopicRequests.Begin, .. first, .. random.GetItems(then, Length - 1 - first.Length)];
@@ -160,6 +186,7 @@ internal static class Sequences
                     new Step(kind, random.GetItems(VersionsOf(kind), 1)[0].Version, random.Next(), random.Next(100) < pipelinedPercent)
                     {
                         IsLast = index == Length - 1,
+                        IsLimited = isLimited,
                     }
             ),
         ];

@@ -1,3 +1,4 @@
+using StreamCoord.Protocol.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
 
 namespace StreamCoord.Conformance.Tests.Kafka.Paired.Requests;
@@ -6,6 +7,7 @@ namespace StreamCoord.Conformance.Tests.Kafka.Paired.Requests;
 internal static class ShareRequests
 {
     private const sbyte Release = 2;
+    private const sbyte Reject = 3;
     private const string Member = "AAAAAAAAAAAAAAAAAAAAAg";
 
     public static readonly RequestKind Fetch = RequestKind.Change(draw =>
@@ -128,6 +130,11 @@ internal static class ShareRequests
         Topics = draw.Topics(name => new DeleteShareGroupOffsetsRequest.DeleteShareGroupOffsetsRequestTopic { TopicName = name }),
     });
 
+    public static bool Rejects(IKafkaBody request) =>
+        request
+            is ShareFetchRequest { Topics: [{ Partitions: [{ AcknowledgementBatches: [{ AcknowledgeTypes: [Reject] }] }] }] }
+                or ShareAcknowledgeRequest { Topics: [{ Partitions: [{ AcknowledgementBatches: [{ AcknowledgeTypes: [Reject] }] }] }] };
+
     // One partition, because Kafka answers with whichever of several is ready first.
     private static (Guid Topic, int Partition) Partition(Draw draw) => (draw.IdOf(draw.Name(draw.IsLast ? draw.Of("t0", "t2") : "t0")), 0);
 
@@ -142,6 +149,6 @@ internal static class ShareRequests
     private static (long First, long Last, sbyte Type) Acknowledgement(Draw draw, Guid topic, int partition)
     {
         (long first, long last) = draw.Known.Acquired.GetValueOrDefault((topic, partition));
-        return (first, last, draw.Mostly(draw.Of<sbyte>(1, draw.Known.DeliveriesMax < 3 ? Release : (sbyte)1, 3), (sbyte)9));
+        return (first, last, draw.Mostly(draw.Of<sbyte>(1, draw.Known.DeliveriesMax < 3 ? Release : (sbyte)1, Reject), (sbyte)9));
     }
 }

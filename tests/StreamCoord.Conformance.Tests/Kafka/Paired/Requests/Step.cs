@@ -9,4 +9,7 @@ internal sealed record Step(RequestKind Kind, short Version, int Seed, bool IsPi
 {
     /// <summary>Only a sequence's last request may be one after which the brokers' states differ on purpose.</summary>
     public bool IsLast { get; init; }
+
+    /// <summary>Whether its sequence runs as a user to whom ACLs apply, and not as a super user.</summary>
+    public bool IsLimited { get; init; }
 }

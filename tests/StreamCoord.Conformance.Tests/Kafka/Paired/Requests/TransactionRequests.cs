@@ -153,7 +153,7 @@ internal static class TransactionRequests
         Topics = draw.Topics(name => new DescribeProducersRequest.TopicRequest { Name = name, PartitionIndexes = draw.Partitions() }),
     });
 
-    private static string Id(Draw draw) => draw.Name("x");
+    public static string Id(Draw draw) => draw.Name("x");
 
     private static (long Id, short Epoch) Producer(Draw draw, string transactionalId)
     {

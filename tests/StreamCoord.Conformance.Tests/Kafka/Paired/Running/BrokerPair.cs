@@ -1,7 +1,9 @@
+using System.Text.Json.Nodes;
 using StreamCoord.Conformance.Tests.Kafka.Apache;
 using StreamCoord.Conformance.Tests.Kafka.Paired.Comparing;
 using StreamCoord.Conformance.Tests.Kafka.Paired.Requests;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.Security;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
@@ -24,6 +26,7 @@ internal sealed class BrokerPair : IAsyncDisposable
         "group.streams.assignor.offload.enable=false",
         "controller.quorum.append.linger.ms=0",
         "broker.session.timeout.ms=120000",
+        "connections.max.reauth.ms=0",
     ];
 
     private static readonly string[] SiloSettings =
@@ -31,6 +34,8 @@ internal sealed class BrokerPair : IAsyncDisposable
         "NodeId=1",
         "Authorization:Enabled=true",
         "Authorization:SuperUsers=User:ANONYMOUS",
+        "Kafka:Listeners=PLAINTEXT://127.0.0.1:0,SASL_PLAINTEXT://127.0.0.1:0",
+        $"Kafka:SaslUsers={KafkaBroker.User}:{KafkaBroker.Password}",
         "Kafka:FetchSessionsMax=100000",
         "Groups:InitialRebalanceDelayMs=0",
         "StreamsGroups:InitialRebalanceDelayMs=0",
@@ -43,6 +48,7 @@ internal sealed class BrokerPair : IAsyncDisposable
     private SiloProcess? _silo;
     private MetadataBarrier? _barrier;
     private string _kafka = "";
+    private string _securedSilo = "";
     private int _scopes;
     private int _repeated;
 
@@ -54,6 +60,9 @@ internal sealed class BrokerPair : IAsyncDisposable
         Task<string> kafka = _broker.EnsureStartedAsync();
         _silo = await SiloProcess.StartAsync(_directory.Path, [.. SiloSettings.Select(setting => $"--StreamCoord:{setting}")]);
         _kafka = await kafka;
+        JsonNode endpoints = JsonNode.Parse(await File.ReadAllTextAsync(_directory.Combine("endpoints.json")))!;
+        _securedSilo = endpoints["kafka_listeners"]!.GetValue<string>().Split("SASL_PLAINTEXT://")[1];
+        await Task.WhenAll(AllowEverythingAsync(_kafka), AllowEverythingAsync(_silo.Kafka));
         _barrier = new(await Wire.OpenAsync(_kafka));
         await LoadCoordinatorsAsync();
     }
@@ -108,7 +117,7 @@ internal sealed class BrokerPair : IAsyncDisposable
 
     private async Task<IReadOnlyList<Exchange>> RecordAsync(Step[] steps, Scope scope, Pace pace)
     {
-        using var recording = new Recording(_kafka, _barrier!, scope, pace);
+        using var recording = new Recording(Opener(steps, _kafka, _broker.Secured), _barrier!, scope, pace);
         IReadOnlyList<Exchange> recorded = await recording.RunAsync(steps);
         await DeleteTopicsAsync(_kafka, scope);
         return recorded;
@@ -116,10 +125,37 @@ internal sealed class BrokerPair : IAsyncDisposable
 
     private async Task<Replay> ReplayAsync(IReadOnlyList<Exchange> recorded, Scope scope, Pace pace)
     {
-        using var replay = new Replay(_silo!.Kafka, scope, pace, recorded);
+        using var replay = new Replay(
+            Opener(recorded.Select(exchange => exchange.Step), _silo!.Kafka, _securedSilo),
+            scope,
+            pace,
+            recorded
+        );
         await replay.RunAsync();
         await DeleteTopicsAsync(_silo.Kafka, scope);
         return replay;
+    }
+
+    private static Func<Task<Wire>> Opener(IEnumerable<Step> steps, string plain, string secured) =>
+        steps.Any(step => step.IsLimited) ? () => Wire.LogInAsync(secured) : () => Wire.OpenAsync(plain);
+
+    // Sequences then deny the limited user some of their own topics.
+    private static async Task AllowEverythingAsync(string address)
+    {
+        AclResourceType[] types = [AclResourceType.Topic, AclResourceType.Group, AclResourceType.Cluster, AclResourceType.TransactionalId];
+        IEnumerable<CreateAclsRequest.AclCreation> rules = types.Select(type => new CreateAclsRequest.AclCreation
+        {
+            ResourceType = (sbyte)type,
+            ResourceName = type == AclResourceType.Cluster ? AclPattern.ClusterName : AclPattern.Wildcard,
+            ResourcePatternType = (sbyte)AclPatternType.Literal,
+            Principal = PatternRequests.Principal,
+            Host = "*",
+            Operation = (sbyte)AclOperation.All,
+            PermissionType = (sbyte)AclEffect.Allow,
+        });
+        using Wire wire = await Wire.OpenAsync(address);
+        CreateAclsResponse created = await wire.AskAsync<CreateAclsResponse>(new CreateAclsRequest { Creations = [.. rules] }, 3);
+        Assert.All(created.Results, result => Assert.Equal(0, result.ErrorCode));
     }
 
     private static async Task DeleteTopicsAsync(string address, Scope scope)

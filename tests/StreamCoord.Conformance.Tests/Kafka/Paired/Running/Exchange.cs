@@ -12,6 +12,9 @@ internal sealed class Exchange(Step step, IKafkaBody request)
 
     public IKafkaBody Request => request;
 
+    /// <inheritdoc cref="Difference.FollowsRejection"/>
+    public bool FollowsRejection { get; init; }
+
     public Answer Kafka { get; set; } = Answer.None;
 
     /// <summary>The index of the request after which the answer came: its own, a later one, or none.</summary>
@@ -38,7 +41,14 @@ internal sealed class Exchange(Step step, IKafkaBody request)
         {
             found.Add(Differs(Difference.Timing, Timing(Kafka), Timing(ours)) with { OurEntry = ours.Body });
         }
-        return found.ConvertAll(difference => difference with { IsLast = step.IsLast, KafkasResponse = Kafka.Body });
+        return found.ConvertAll(difference =>
+            difference with
+            {
+                IsLast = step.IsLast,
+                FollowsRejection = FollowsRejection,
+                KafkasResponse = Kafka.Body,
+            }
+        );
     }
 
     private static string Timing(Answer answer) => answer.HasWaited ? "after the wait" : "at once";

@@ -10,7 +10,7 @@ namespace StreamCoord.Conformance.Tests.Kafka.Paired.Running;
 /// Runs a sequence on Kafka, and builds each request from the responses before it. Kafka handles a connection's requests one at a time,
 /// so waiting for each changes no answer, and lets its background work finish in between. Owns its connections. Not thread-safe.
 /// </summary>
-internal sealed class Recording(string address, MetadataBarrier barrier, Scope scope, Pace pace) : IDisposable
+internal sealed class Recording(Func<Task<Wire>> open, MetadataBarrier barrier, Scope scope, Pace pace) : IDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(90);
 
@@ -34,7 +34,7 @@ internal sealed class Recording(string address, MetadataBarrier barrier, Scope s
                     ? last.Step
                     : planned;
             IKafkaBody request = step.Kind.Make(new Draw(step, scope.Prefix, _known, pace.WaitMs));
-            var exchange = new Exchange(step, Wire.Copy(request, step.Version));
+            var exchange = new Exchange(step, Wire.Copy(request, step.Version)) { FollowsRejection = _known.HasRejected };
             _exchanges.Add(exchange);
             await (step.Kind.MayBlock ? BeginAsync(exchange) : AskAsync(exchange));
             await CollectAsync();
@@ -53,7 +53,7 @@ internal sealed class Recording(string address, MetadataBarrier barrier, Scope s
     private async Task AskAsync(Exchange exchange)
     {
         Wire wire = _main ??= await OpenAsync();
-        Answer answer = await Poll.ForAsync(AskOnceAsync, one => !one.IsNotYet);
+        Answer answer = await Poll.ForAsync(AskOnceAsync, one => !one.IsNotYet && !IsResolving(exchange.Request, one.Body));
         Complete(exchange, answer);
         if (answer.Outcome == Answer.Closed)
         {
@@ -78,6 +78,12 @@ internal sealed class Recording(string address, MetadataBarrier barrier, Scope s
             return one;
         }
     }
+
+    // Kafka resolves a pattern in the background, and assigns nothing until then. Joining again changes nothing else.
+    private bool IsResolving(IKafkaBody request, IKafkaBody? response) =>
+        request is ConsumerGroupHeartbeatRequest { SubscribedTopicRegex: not null }
+        && response is ConsumerGroupHeartbeatResponse { ErrorCode: 0, Assignment: null or { TopicPartitions.Count: 0 } }
+        && _known.TopicIds.ContainsKey(scope.Prefix + Draw.KeptTopic);
 
     private async Task CollectAsync()
     {
@@ -104,7 +110,7 @@ internal sealed class Recording(string address, MetadataBarrier barrier, Scope s
 
     private async Task<Wire> OpenAsync()
     {
-        _wires.Add(await Wire.OpenAsync(address));
+        _wires.Add(await open());
         return _wires[^1];
     }
 }

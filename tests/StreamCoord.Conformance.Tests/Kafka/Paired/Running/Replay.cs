@@ -10,7 +10,7 @@ namespace StreamCoord.Conformance.Tests.Kafka.Paired.Running;
 /// Sends a recording's requests to the silo, with the silo's ids, and compares the answers. The silo gets none of the time that Kafka
 /// needed for its metadata. Owns its connections. Not thread-safe.
 /// </summary>
-internal sealed class Replay(string address, Scope scope, Pace pace, IReadOnlyList<Exchange> recorded) : IDisposable
+internal sealed class Replay(Func<Task<Wire>> open, Scope scope, Pace pace, IReadOnlyList<Exchange> recorded) : IDisposable
 {
     private static readonly TimeSpan AnswerLimit = TimeSpan.FromSeconds(20);
 
@@ -67,7 +67,7 @@ internal sealed class Replay(string address, Scope scope, Pace pace, IReadOnlyLi
         IKafkaBody request = Wire.Copy(exchange.Request, exchange.Step.Version);
         bool followsWait = Answer.WaitMsOf(request) > 0 && _inFlight.Exists(one => recorded[one.Index].Kafka.HasWaited);
         bool needsEpoch =
-            request is ConsumerGroupHeartbeatRequest or OffsetCommitRequest or OffsetFetchRequest
+            request is ConsumerGroupHeartbeatRequest or OffsetCommitRequest or TxnOffsetCommitRequest or OffsetFetchRequest
             && _inFlight.Exists(one => recorded[one.Index].Request is ConsumerGroupHeartbeatRequest);
         if (exchange.Step.IsPipelined && !exchange.Step.Kind.MayBlock && !followsWait && !needsEpoch && _aliases.Translate(request))
         {
@@ -201,7 +201,7 @@ internal sealed class Replay(string address, Scope scope, Pace pace, IReadOnlyLi
 
     private async Task<Wire> OpenAsync()
     {
-        _wires.Add(await Wire.OpenAsync(address));
+        _wires.Add(await open());
         return _wires[^1];
     }
 }

@@ -1,6 +1,8 @@
 using System.Buffers.Binary;
 using System.Net;
 using System.Net.Sockets;
+using System.Text;
+using StreamCoord.Conformance.Tests.Kafka.Apache;
 using StreamCoord.Protocol.Kafka;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.TestSupport.Kafka;
@@ -37,6 +39,16 @@ internal sealed class Wire : IDisposable
         var wire = new Wire();
         await wire._client.ConnectAsync(IPEndPoint.Parse(address));
         wire._stream = wire._client.GetStream();
+        return wire;
+    }
+
+    /// <summary>Opens a connection, and logs in as the user to whom ACLs apply.</summary>
+    public static async Task<Wire> LogInAsync(string address)
+    {
+        Wire wire = await OpenAsync(address);
+        await wire.AskAsync(new SaslHandshakeRequest { Mechanism = "PLAIN" }, 1);
+        var login = new SaslAuthenticateRequest { AuthBytes = Encoding.UTF8.GetBytes($"\0{KafkaBroker.User}\0{KafkaBroker.Password}") };
+        Assert.Equal(0, (await wire.AskAsync<SaslAuthenticateResponse>(login, 2)).ErrorCode);
         return wire;
     }
 
