@@ -175,7 +175,7 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
 
         await Site.RunAsync("topics alter off -c remote.storage.enable=false -c remote.log.delete.on.disable=true --yes");
 
-        await Poll.UntilAsync(() => Directory.GetFiles(folder).Length == 0);
+        await Poll.UntilAsync(() => !Directory.Exists(folder));
         Assert.Equal("2:c", await Site.ReadAsync("off"));
     }
 
