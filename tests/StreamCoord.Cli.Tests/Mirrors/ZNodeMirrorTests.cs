@@ -44,6 +44,21 @@ public sealed partial class ZNodeMirrorTests
     }
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task AResync_FromASourceThatHidesItsZNodes_TruncatesNoTopic()
+    {
+        await using Site source = await Site.StartAsync();
+        await using Site target = await Site.StartAsync();
+        await source.RunAsync("produce orders", "theirs\n");
+        await target.RunAsync("produce orders", "ours\n");
+        await target.RunAsync($"mirror create back --kafka {source.Kafka} --topic orders --znodes /apps/shop");
+
+        Assert.Contains("does not show its znodes", await target.RefusalOfAsync($"mirror resync back {Patient} --yes"));
+
+        await target.RunAsync("produce orders", "writable\n");
+        Assert.Equal("0:ours 1:writable", await target.ReadAsync("orders"));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task AMirrorThatWasDownWhileTheSourceCompacted_CatchesUp()
     {
         using var directory = new TemporaryDirectory();

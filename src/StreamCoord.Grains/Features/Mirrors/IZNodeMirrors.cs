@@ -37,6 +37,9 @@ internal interface IZNodeMirror : IAsyncDisposable
     /// <summary>Makes the subtrees writable, without the source. Repeated until the step is <see cref="MirrorStep.Promoted"/>.</summary>
     Task PromoteAsync();
 
+    /// <summary>Waits until the source can be read. Throws if it does not show its znodes to this mirror.</summary>
+    Task RequireReadableAsync(KafkaCluster source, CancellationToken stop);
+
     /// <summary>Saves and replaces what differs from the source, and follows it again.</summary>
     Task ResyncAsync(KafkaCluster source, CancellationToken stop);
 

@@ -87,6 +87,8 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
     {
         SourceSurvey survey = await SurveyAsync();
         RequireKnown(survey.Topics.Select(topic => topic.Name));
+        // Nothing here is truncated or becomes read-only for a source that cannot be read.
+        await (ZNodes?.RequireReadableAsync(mirror.Source, stop) ?? Task.CompletedTask);
         List<string> problems = [];
         await mirror.Turn.RunAsync(async () =>
         {

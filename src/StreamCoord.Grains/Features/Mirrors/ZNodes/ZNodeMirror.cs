@@ -70,10 +70,10 @@ internal sealed class ZNodeMirror(
             _promotedAt = last;
         });
 
+    public Task RequireReadableAsync(KafkaCluster source, CancellationToken stop) => ReadEndAsync(source, stop);
+
     public async Task ResyncAsync(KafkaCluster source, CancellationToken stop)
     {
-        // Nothing here becomes read-only for a source that cannot be read.
-        await ReadEndAsync(source, stop);
         await WhileStoppedAsync(copier.RemoveObstacleAsync);
         Follow(source);
         await SyncAsync(source, stop);
