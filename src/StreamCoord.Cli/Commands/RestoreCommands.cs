@@ -144,7 +144,8 @@ internal static class RestoreCommands
             json.Add(new JsonObject { ["name"] = name, ["problem"] = problem });
             if (!call.IsJson)
             {
-                call.Out.WriteLine(problem is null ? $"{name} is intact." : $"{name} is damaged. {problem}");
+                string unread = call.Value(Quick) ? " Its objects exist, but their contents were not read." : "";
+                call.Out.WriteLine(problem is null ? $"{name} is intact.{unread}" : $"{name} is damaged. {problem}");
             }
         }
         call.Print(json, () => { });
@@ -250,6 +251,10 @@ internal static class RestoreCommands
                 + (manifest.Secured ? " --secure --secrets DIRECTORY" : "")
                 + (needsTier ? " and the original cluster's --tier" : "")
         );
+        if (needsTier)
+        {
+            call.Terminal.Note("The backup refers to objects in the tier, which were not read. 'streamcoord backups verify' checks them.");
+        }
         return lack is null ? ExitCodes.Done : throw new CliException(ExitCodes.Damaged, lack);
     }
 
