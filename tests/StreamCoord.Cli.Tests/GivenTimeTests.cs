@@ -26,6 +26,20 @@ public sealed class GivenTimeTests(UndoSite fixture) : IClassFixture<UndoSite>
         Assert.Equal("0:a", await Site.ReadAsync(_topic));
     }
 
+    [Fact]
+    public async Task Latest_IsWhatTheTopicHadBeforeTheQuestion()
+    {
+        await Site.RunAsync($"produce {_topic}", "a\n");
+
+        ToolResult deletion = await Tool.AnswerAsync(Site.Server.HttpAddress, $"topics delete-records {_topic} --before latest", () =>
+        {
+            Site.WriteAsync(_topic, "b").GetAwaiter().GetResult();
+            return 'y';
+        });
+
+        Assert.Contains("begins at offset 1.", deletion.Done().Out);
+    }
+
     [Theory]
     [InlineData("4102444800")]
     [InlineData("20990131")]

@@ -17,11 +17,13 @@ internal static class Tool
     }
 
     /// <summary>Runs the tool in a terminal whose user answers every question with one key.</summary>
-    public static async Task<ToolResult> AnswerAsync(Uri silo, string line, char key)
+    public static Task<ToolResult> AnswerAsync(Uri silo, string line, char key) => AnswerAsync(silo, line, () => key);
+
+    public static async Task<ToolResult> AnswerAsync(Uri silo, string line, Func<char> readKey)
     {
         using StringWriter output = new(),
             errors = new();
-        var terminal = new Terminal(output, errors, () => Stream.Null, IsInteractive: false, TimeProvider.System) { ReadKey = () => key };
+        var terminal = new Terminal(output, errors, () => Stream.Null, IsInteractive: false, TimeProvider.System) { ReadKey = readKey };
         int code = await CommandLine.RunAsync([.. line.Split(' '), "--url", $"{silo}"], terminal, CancellationToken.None);
         return new ToolResult(code, output.ToString(), errors.ToString());
     }

@@ -223,6 +223,12 @@ internal static class TopicCommands
             throw CliException.Usage("--before needs --partition for an offset, because offsets are per partition.");
         }
         string? time = isOffset ? null : call.TimeOf(before);
+        // Found before the question, so that records that arrive while a person thinks are not deleted.
+        List<(int Partition, long End)> ends = [];
+        foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
+        {
+            ends.Add((partition, time is null ? offset : await FindOffsetAsync(call, topic, partition, time)));
+        }
         IReadOnlyList<TopicUser> readers = (await TopicListCommands.FindUsageAsync(call, topic))?.Readers ?? [];
         if (readers.Count > 0 || !call.Value(LossConfirmation.Yes))
         {
@@ -238,9 +244,8 @@ internal static class TopicCommands
             );
         }
         List<PartitionStart> starts = [];
-        foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
+        foreach ((int partition, long end) in ends)
         {
-            long end = time is null ? offset : await FindOffsetAsync(call, topic, partition, time);
             starts.Add(await call.SendAsync(RecordApi.Trim(topic, partition, before: end)));
         }
         call.Print(starts, () =>
