@@ -68,7 +68,7 @@ public sealed record TopicConfigDefinition(
             TopicConfigType.Boolean => Words.Count == 0 ? "true or false" : Words[0],
             TopicConfigType.WordList when Name == TopicConfigs.LeaderRacks => "a comma-separated list of racks",
             TopicConfigType.WordList when Words.Count == 0 => "a comma-separated list of partition:broker, or *",
-            TopicConfigType.Word when Words.Count == 0 => "the absolute path of a znode, or empty",
+            TopicConfigType.Word when Words.Count == 0 => "the absolute path of a znode other than the root, or empty",
             TopicConfigType.Word => $"one of {string.Join(", ", Words)}",
             TopicConfigType.WordList => $"a comma-separated list of {string.Join(", ", Words)}",
             _ => string.Create(CultureInfo.InvariantCulture, $"a number from {Plain(Min)} to {Plain(Max)}"),
