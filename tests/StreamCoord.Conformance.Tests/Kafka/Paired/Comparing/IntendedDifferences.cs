@@ -219,7 +219,7 @@ internal static class IntendedDifferences
             "Topic names are ASCII. The limit bounds the time and memory of a match."
         ),
         new(
-            "Patterns such as `a{*`, `A1\\|(?i)A2` and `(\\|a){1,1000}` work. Not generated.",
+            "A pattern can repeat a literal brace, set `(?i)` in one alternative, or repeat an empty one 1,000 times. Not generated.",
             "They are valid RE2. Kafka's library refuses the first, can lose the flag of the second, and fails on the third."
         ),
         new(
@@ -351,6 +351,11 @@ internal static class IntendedDifferences
             "Those clients do not know the newer code.",
             In("Produce", Errors, "TRANSACTION_ABORTABLE", "INVALID_TXN_STATE", found => found.Version < 11),
             In("TxnOffsetCommit", Errors, "TRANSACTION_ABORTABLE", "INVALID_TXN_STATE", found => found.Version < 4)
+        ),
+        new(
+            "TxnOffsetCommit 4 outside a transaction always gets TRANSACTION_ABORTABLE.",
+            "Kafka can answer INVALID_TXN_STATE, if it verifies the request together with an older client's.",
+            In("TxnOffsetCommit", Errors, "INVALID_TXN_STATE", "TRANSACTION_ABORTABLE", found => found.Version == 4)
         ),
         new(
             "During a rebalance, a classic group's members are described without an assignment.",
