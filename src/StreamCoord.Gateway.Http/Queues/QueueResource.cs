@@ -1,7 +1,6 @@
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Groups;
-using StreamCoord.Partitions;
 using StreamCoord.Security;
 using StreamCoord.Shares;
 using StreamCoord.Topics;

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Cli.Tests.Mirrors;
-using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Cli.Tests.Undo;

@@ -1,4 +1,3 @@
-using System.Data.Common;
 using StreamCoord.Grains.Tests.Storage;
 using StreamCoord.Replication;
 using StreamCoord.TestSupport;
