@@ -188,7 +188,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
     private static Task RunAsync(Action work, CancellationToken stop) =>
         Task.Factory.StartNew(work, stop, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(stop);
 
-    // Any silo may delete the folder while it is empty.
+    // Any silo may delete the folder while it is empty. If another has created it again at once, .NET calls the file missing.
     private FileStream CreateWithFolder(string path)
     {
         for (int attempt = 1; ; attempt++)
@@ -201,7 +201,7 @@ internal sealed class DirectoryStore(string directory) : IBackupStore
                 }
                 return PrivateFile.Create(path);
             }
-            catch (DirectoryNotFoundException) when (attempt < CreationsMax) { }
+            catch (IOException failure) when (failure is DirectoryNotFoundException or FileNotFoundException && attempt < CreationsMax) { }
         }
     }
 
