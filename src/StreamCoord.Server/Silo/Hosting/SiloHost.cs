@@ -58,6 +58,8 @@ internal sealed class SiloHost : IAsyncDisposable
             }
             catch (Exception failure)
             {
+                // Disposal cancels the background services, which the host logs as their failure unless it is stopping.
+                application.Lifetime.StopApplication();
                 await application.DisposeAsync();
                 if (!Ports.IsTaken(failure))
                 {
