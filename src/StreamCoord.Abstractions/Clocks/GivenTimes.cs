@@ -21,6 +21,6 @@ internal static partial class GivenTimes
             ? time
             : null;
 
-    /// <summary>True for the seconds from 1970 to the years 2001 to 2100. As milliseconds, they would be in the first weeks of 1970.</summary>
+    /// <summary>True for the years 2001 to 2100 in seconds since 1970. As milliseconds, they would be early in 1970.</summary>
     public static bool IsInSeconds(long timestamp) => timestamp is >= 1_000_000_000 and <= 4_102_444_800;
 }

@@ -1,10 +1,6 @@
 using System.Reflection;
 using System.Security.Cryptography;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Partitions;
-using StreamCoord.Grains.Shares;
-using StreamCoord.Grains.Transactions;
 
 namespace StreamCoord.Grains.Hosting;
 
@@ -49,12 +45,12 @@ internal sealed class CallCopies : IIncomingGrainCallFilter
     {
         bool isFirst = appCall is { } id
             ? _seen.TryAdd(id, _self, isForwarded: false)
-            : !IsLed(grain)
+            : grain is not IGetsForwardedCalls
                 || RequestContext.Get(CallKey) is not long forwarded
                 || RequestContext.Get(SiloKey) is not long silo
                 || _seen.TryAdd(forwarded, silo, isForwarded: true);
         // Each gateway has its own activation of such a grain, so two copies meet only at the leader.
-        if (appCall is not null && Forwards(grain))
+        if (appCall is not null && grain is IForwardsCalls)
         {
             RequestContext.Set(CallKey, appCall.Value);
             RequestContext.Set(SiloKey, _self);
@@ -72,10 +68,4 @@ internal sealed class CallCopies : IIncomingGrainCallFilter
         IsFromApp(context) && Number?.GetValue(MessageId!.GetValue(Message!.GetValue(context))) is long number
             ? number ^ ((long)context.SourceId!.Value.GetUniformHashCode() << 32)
             : null;
-
-    private static bool Forwards(object grain) =>
-        grain is PartitionGrain or ConsumerGroupGrain or TransactionGrain or ShareGroupGrain or QueueGrain or DeadLetterGrain;
-
-    private static bool IsLed(object grain) =>
-        grain is LedPartitionGrain or LedConsumerGroupGrain or LedTransactionGrain or LedShareGroupGrain or SharePartitionGrain;
 }

@@ -6,7 +6,7 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Simulator.GrainRuntime;
 
-/// <summary>Chooses the calls of apps that Orleans sends twice, as it does when a connection breaks. Any method can be among them.</summary>
+/// <summary>Chooses the calls of apps that Orleans sends twice, as it does when a connection breaks. It may be any method.</summary>
 internal sealed class AppCopies(World world)
 {
     /// <summary>In the request context of a call whose copy only the silo that has executed the first one can recognize.</summary>

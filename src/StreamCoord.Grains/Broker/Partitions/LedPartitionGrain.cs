@@ -13,7 +13,7 @@ internal interface ILedPartitionGrain : IPartitionGrain, IPartitionKeysGrain;
 
 /// <inheritdoc cref="ILedPartitionGrain"/>
 [Reentrant, NodePlacement, GrainType("led-partition")]
-internal sealed class LedPartitionGrain(PartitionServices parts) : PartitionGrain(parts), ILedPartitionGrain
+internal sealed class LedPartitionGrain(PartitionServices parts) : PartitionGrain(parts), ILedPartitionGrain, IGetsForwardedCalls
 {
     /// <inheritdoc/>
     protected override string PartitionKey => NodeKey.Parse(this.GetPrimaryKeyString()).Key;

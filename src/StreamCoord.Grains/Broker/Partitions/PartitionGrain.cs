@@ -23,7 +23,7 @@ namespace StreamCoord.Grains.Partitions;
 /// and is granted by the leadership table.
 /// </remarks>
 [Reentrant, SiloLocalPlacement, GrainType(IPartitionGrain.GrainType)]
-internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain, IPartitionKeysGrain
+internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain, IPartitionKeysGrain, IForwardsCalls
 {
     private TopicPartition _partition;
     private PartitionReplica? _replica;

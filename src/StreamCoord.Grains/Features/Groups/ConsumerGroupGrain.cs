@@ -9,7 +9,10 @@ namespace StreamCoord.Grains.Groups;
 
 /// <summary>Forwards a group's calls from this silo to the group's coordinator. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType(IConsumerGroupGrain.GrainType)]
-internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders, ClientLimits? limits = null) : Grain, IConsumerGroupGrain
+internal sealed class ConsumerGroupGrain(CoordinatorLocator leaders, ClientLimits? limits = null)
+    : Grain,
+        IConsumerGroupGrain,
+        IForwardsCalls
 {
     private LedGrain<ILedConsumerGroupGrain> _led;
 

@@ -29,7 +29,7 @@ internal sealed class LedConsumerGroupGrain(
     PauseWatch pauses,
     ILogger<LedConsumerGroupGrain> logger,
     ClientLimits? limits = null
-) : Grain, ILedConsumerGroupGrain
+) : Grain, ILedConsumerGroupGrain, IGetsForwardedCalls
 {
     // The group in the current term, or null before the first call. Replaced when closed.
     private LiveGroup? _live;

@@ -8,7 +8,7 @@ namespace StreamCoord.Grains.Shares;
 
 /// <inheritdoc cref="IDeadLetterGrain"/>
 [Reentrant, SiloLocalPlacement, GrainType("dead-letters")]
-internal sealed class DeadLetterGrain(IShareJobs jobs, IQueueOperations operations) : Grain, IDeadLetterGrain
+internal sealed class DeadLetterGrain(IShareJobs jobs, IQueueOperations operations) : Grain, IDeadLetterGrain, IForwardsCalls
 {
     private string GroupId => this.GetPrimaryKeyString();
 

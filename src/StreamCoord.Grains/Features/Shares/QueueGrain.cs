@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Shares;
 
 /// <summary>Serves the workers that have no share session: those of the C# client and of HTTP.</summary>
 [Reentrant, SiloLocalPlacement, GrainType("queue")]
-internal sealed class QueueGrain(ISharePartitions partitions) : Grain, IQueueGrain
+internal sealed class QueueGrain(ISharePartitions partitions) : Grain, IQueueGrain, IForwardsCalls
 {
     // The latest take of each member, while it runs.
     private readonly Dictionary<string, (CancellationTokenSource Stop, Task Done)> _takes = [];

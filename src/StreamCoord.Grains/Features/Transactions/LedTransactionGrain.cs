@@ -24,7 +24,7 @@ internal sealed class LedTransactionGrain(
     TransactionOptions options,
     TimeProvider time,
     ClientLimits? limits = null
-) : Grain, ILedTransactionGrain
+) : Grain, ILedTransactionGrain, IGetsForwardedCalls
 {
     private LiveTransaction? _live;
 

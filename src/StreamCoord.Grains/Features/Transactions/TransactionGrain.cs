@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Transactions;
 
 /// <summary>Forwards a transactional id's calls from this silo to its coordinator. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType(ITransactionGrain.GrainType)]
-internal sealed class TransactionGrain(CoordinatorLocator leaders, ClientLimits? limits = null) : Grain, ITransactionGrain
+internal sealed class TransactionGrain(CoordinatorLocator leaders, ClientLimits? limits = null) : Grain, ITransactionGrain, IForwardsCalls
 {
     private LedGrain<ILedTransactionGrain> _led;
 

@@ -34,7 +34,7 @@ internal sealed class LedShareGroupGrain(
     PauseWatch pauses,
     Attempts attempts,
     ClientLimits? limits = null
-) : Grain, ILedShareGroupGrain
+) : Grain, ILedShareGroupGrain, IGetsForwardedCalls
 {
     private static readonly GroupReply Fenced = new(ErrorCode.InvalidRecordState, "The partition was reset, or has another leader.");
 

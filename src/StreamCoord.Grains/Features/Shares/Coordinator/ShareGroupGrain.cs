@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Shares;
 
 /// <summary>Forwards a share group's calls from this silo to its coordinator. Stateless.</summary>
 [Reentrant, SiloLocalPlacement, GrainType(IShareGroupGrain.GrainType)]
-internal sealed class ShareGroupGrain(ShareRoutes routes, ClientLimits? limits = null) : Grain, IShareGroupGrain
+internal sealed class ShareGroupGrain(ShareRoutes routes, ClientLimits? limits = null) : Grain, IShareGroupGrain, IForwardsCalls
 {
     private GrainStay Stay => field ??= new(this, limits);
 

@@ -15,7 +15,7 @@ namespace StreamCoord.Grains.Shares;
 /// acknowledgements share a write.
 /// </summary>
 [Reentrant, NodePlacement, GrainType("share-partition")]
-internal sealed class SharePartitionGrain(ShareServices services) : Grain, ISharePartitionGrain, IDisposable
+internal sealed class SharePartitionGrain(ShareServices services) : Grain, ISharePartitionGrain, IDisposable, IGetsForwardedCalls
 {
     // For an operator, a partition that was added to the topic gets its state as it does for a worker.
     private static readonly TakeRequest NoRecords = new("", 0, 0, 0) { StartsAtEarliest = true };
