@@ -7,7 +7,7 @@ public interface IBrokers
     IReadOnlyList<LiveBroker> Alive { get; }
 
     /// <summary>
-    /// The brokers that Kafka's clients are told of, ordered by id: the live ones, and those that have failed and whose registration has
+    /// The brokers in Kafka's metadata responses, ordered by id: the live ones, and those that have failed and whose registration has
     /// not expired. Some clients never reconnect to a broker that has left the list.
     /// </summary>
     IReadOnlyList<LiveBroker> Listed => Alive;

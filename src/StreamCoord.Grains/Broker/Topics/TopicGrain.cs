@@ -829,7 +829,7 @@ internal sealed partial class TopicGrain(
     [LoggerMessage(2201, LogLevel.Error, "A change to topic {Topic} failed and may be partly applied.")]
     private static partial void LogFailedChange(ILogger logger, Exception failure, string topic);
 
-    [LoggerMessage(2206, LogLevel.Information, "A request for topic {Topic} was interrupted, and its caller is told to retry: {Reason}")]
+    [LoggerMessage(2206, LogLevel.Information, "A request for topic {Topic} was interrupted, and its caller can retry it: {Reason}")]
     private static partial void LogInterrupted(ILogger logger, string topic, string reason);
 
     [LoggerMessage(2204, LogLevel.Warning, "The leadership rows of topic {Topic} could not be checked; retrying: {Reason}")]
