@@ -40,7 +40,7 @@ public sealed record AppendRequest(
     [field: NonSerialized]
     internal bool BeginsAtZero { get; init; }
 
-    /// <summary>Names a Kafka client to the limit on producer ids. It stays on the silo that has received the request.</summary>
+    /// <summary>Names a Kafka client, as for the limit on producer ids, and is null for others. It stays on the client's silo.</summary>
     [field: NonSerialized]
     internal string? Sender { get; init; }
 

@@ -24,6 +24,8 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
     // The transactions aborted by gathered markers. They are indexed after the write succeeds.
     private readonly List<AbortedRange> _gatheredAborts = [];
 
+    private readonly FirstGaps _gaps = new();
+
     // The total size of the batches in _gatheredHeaders.
     private int _gatheredBytes;
 
@@ -42,7 +44,7 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
             bool isSettled =
                 request.IsMirrored || config.Mirror is not null
                     ? MirrorAdmission.TrySettle(request, config.Mirror, log.StartOffset, next)
-                    : IsSettledByProducer(request, transactions) || IsSettledByConditions(request, next, config);
+                    : IsSettledByProducer(request, epoch, transactions) || IsSettledByConditions(request, next, config);
             if (isSettled)
             {
                 continue;
@@ -88,9 +90,15 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
         WriteFollowed(batches, ref from, config);
     }
 
-    private bool IsSettledByProducer(PendingAppend request, TransactionAdmission transactions)
+    private bool IsSettledByProducer(PendingAppend request, LeaderEpoch epoch, TransactionAdmission transactions)
     {
         ProducerVerdict verdict = CheckProducer(request, transactions);
+        if (request.Sender is not null && verdict.Error is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber)
+        {
+            BatchHeader first = request.Batches[0].Header;
+            ProducerEntry? known = log.Producers.Producers.GetValueOrDefault(first.ProducerId);
+            verdict = first.HasProducer && _gaps.MustRetry(first, known, verdict.Error, epoch, log.Epochs) ? AskForOrder(first) : verdict;
+        }
         // A retry still gets its first response. A batch that follows a refused one is out of order for the same reason.
         if (
             verdict is { Error: ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber, Duplicate: null }
@@ -129,16 +137,19 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
         return ConditionCheck.TrySettle(request, log, next);
     }
 
+    private static ProducerVerdict AskForOrder(in BatchHeader batch) =>
+        ProducerVerdict.Refuse(
+            ErrorCode.NotLeaderOrFollower,
+            $"This leader lacks the previous batch of producer {batch.ProducerId}. Send them again in order."
+        );
+
     private ProducerVerdict CheckProducer(PendingAppend request, TransactionAdmission transactions)
     {
         AdmittedBatch first = request.Batches[0];
         if (request.FollowsUnconfirmed && !log.Producers.Producers.ContainsKey(first.Header.ProducerId))
         {
-            // Retriable, and never written. librdkafka would take a success as the acknowledgement of the missing batch too.
-            return ProducerVerdict.Refuse(
-                ErrorCode.NotLeaderOrFollower,
-                $"This leader lacks the previous batch of producer {first.Header.ProducerId}. Send them again in order."
-            );
+            // librdkafka would take a success as the acknowledgement of the missing batch too.
+            return AskForOrder(first.Header);
         }
         if (request.BeginsAtZero && first.Header.BaseSequence > 0 && !log.Producers.Producers.ContainsKey(first.Header.ProducerId))
         {

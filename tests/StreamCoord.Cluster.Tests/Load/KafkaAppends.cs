@@ -81,7 +81,10 @@ internal sealed class KafkaAppends(TestCluster cluster, AppendHistory history, i
     // counts as a failure too. Only a timeout of the client's own is no fault of the server.
     private void NoteEpochBump(string line)
     {
-        if (line.Contains("epoch bump", StringComparison.Ordinal) && !line.Contains("timed out", StringComparison.Ordinal))
+        if (
+            line.Contains("skipped sequence numbers", StringComparison.Ordinal)
+            || (line.Contains("epoch bump", StringComparison.Ordinal) && !line.Contains("timed out", StringComparison.Ordinal))
+        )
         {
             history.Fail($"librdkafka, FATAL for idempotence: {line}");
         }

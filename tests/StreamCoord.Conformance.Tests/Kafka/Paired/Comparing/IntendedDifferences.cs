@@ -142,6 +142,10 @@ internal static class IntendedDifferences
             In("Produce", Errors, "OUT_OF_ORDER_SEQUENCE_NUMBER", "NOT_LEADER_OR_FOLLOWER")
         ),
         new(
+            "A new leader answers a producer's first gap in sequence numbers with NOT_LEADER_OR_FOLLOWER. Not generated.",
+            "librdkafka can send a later batch before it resends the unanswered ones. Any other answer makes it double or lose those."
+        ),
+        new(
             "In a fetch session, a deleted topic is reported as UNKNOWN_TOPIC_ID, and the fetch waits for its other partitions.",
             "The request names it by id. Clients refresh their metadata after either error.",
             In("Fetch", @"\(timing\)", "at once", when: found =>
