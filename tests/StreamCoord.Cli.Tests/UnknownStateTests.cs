@@ -62,6 +62,23 @@ public sealed class UnknownStateTests
         Assert.Contains("Some partitions could not be read", results[1].Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("copying", "null", ExitCodes.Refused)]
+    [InlineData("copying", "3", ExitCodes.Done)]
+    [InlineData("paused", "null", ExitCodes.Done)]
+    public async Task MirrorStatus_FailsWithoutTheLagOfARunningCopy(string state, string lag, int code)
+    {
+        _answers["/v1/mirrors/m"] = $$"""
+            {"name":"m","bootstrap_servers":"a:1","state":"{{state}}","settings":{},"groups":[],"problems":[],"warnings":[],
+            "topics":[{"name":"t","state":"{{state}}","partitions":1,"lag":{{lag}},"promoted_at":[]}]}
+            """;
+
+        ToolResult status = await RunAsync("mirror status m");
+
+        Assert.Equal(code, status.Code);
+        Assert.Matches($"t +{state} +1 +{(lag == "null" ? "unknown" : lag)}", status.Out);
+    }
+
     private async Task<ToolResult> RunAsync(string command)
     {
         await using var gateway = new FakeGateway(_answers);

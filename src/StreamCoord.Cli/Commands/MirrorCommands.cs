@@ -29,10 +29,7 @@ internal static class MirrorCommands
                     await SendAsync(call, MirrorApi.Create(call.Value(Name)), await MirrorOptions.ReadAsync(call, needsSource: true))
                 ),
                 (
-                    new Command("status", "Show the lag, and what blocks a move. Exits with 1 if a source is unreachable.")
-                    {
-                        OptionalName,
-                    },
+                    new Command("status", "Show the lag, and what blocks a move. Exits with 1 if a lag is unknown.") { OptionalName },
                     StatusAsync
                 ),
                 (MirrorOptions.AddTo(new("alter", "Change the topics, the limit or the credentials.") { Name }), async call =>
@@ -121,11 +118,11 @@ internal static class MirrorCommands
     {
         if (call.Value(OptionalName) is { } name)
         {
-            MirrorDetail one = await call.SendAsync(MirrorApi.Describe(name));
+            MirrorDetail one = await AwaitLagsAsync(call, MirrorApi.Describe(name), LacksLag);
             call.Print(one, () => MirrorText.Write(call.Out, one));
             return ExitCodeOf([one]);
         }
-        IReadOnlyList<MirrorDetail> all = (await call.SendAsync(MirrorApi.List())).Items;
+        IReadOnlyList<MirrorDetail> all = (await AwaitLagsAsync(call, MirrorApi.List(), list => list.Items.Any(LacksLag))).Items;
         call.Print(all, () =>
         {
             call.Out.Write(all.Count == 0 ? $"There are no mirrors.{call.Out.NewLine}" : "");
@@ -138,8 +135,20 @@ internal static class MirrorCommands
         return ExitCodeOf(all);
     }
 
+    // A new copy, or one whose leader has changed, knows its lag only after its first fetch.
+    private static Task<T> AwaitLagsAsync<T>(Invocation call, ApiRoute<T> route, Func<T, bool> lacksLag) =>
+        new Retry(call.Terminal.Time, TimeSpan.FromSeconds(5), PauseMs: 50, PauseMsMax: 500).IdempotentAsync(
+            () => call.SendAsync(route),
+            lacksLag,
+            mayPass: _ => false,
+            call.Stop
+        );
+
     private static int ExitCodeOf(IEnumerable<MirrorDetail> mirrors) =>
-        mirrors.Any(mirror => mirror.State == "disconnected") ? ExitCodes.Refused : ExitCodes.Done;
+        mirrors.Any(mirror => mirror.State == "disconnected" || LacksLag(mirror)) ? ExitCodes.Refused : ExitCodes.Done;
+
+    private static bool LacksLag(MirrorDetail mirror) =>
+        mirror.Znodes is { State: "copying", Lag: null } || mirror.Topics.Any(topic => topic is { State: "copying", Lag: null });
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
