@@ -17,6 +17,9 @@ public sealed class RecordData : IDisposable
     [NonSerialized]
     private IMemoryOwner<byte>? _owner;
 
+    [NonSerialized]
+    private volatile Sends _sends;
+
     /// <summary>Wraps memory that the garbage collector owns.</summary>
     public RecordData(Memory<byte> bytes) => Bytes = bytes;
 
@@ -38,8 +41,18 @@ public sealed class RecordData : IDisposable
     public static RecordData Empty { get; } = new(Memory<byte>.Empty);
 
     /// <summary>The batches.</summary>
-    [Id(0)]
     public Memory<byte> Bytes { get; private set; }
+
+    /// <summary>For the serializer, which reads it each time that Orleans writes the message to a connection.</summary>
+    [Id(0)]
+    internal Memory<byte> SentBytes
+    {
+        get =>
+            Interlocked.CompareExchange(ref _sends, Sends.NoMore, Sends.One) == Sends.NoMore
+                ? throw new OrleansException("A connection broke while the records were sent. They may have arrived.")
+                : Bytes;
+        set => Bytes = value;
+    }
 
     /// <summary>Returns the memory to its pool. Idempotent.</summary>
     public void Dispose()
@@ -52,6 +65,22 @@ public sealed class RecordData : IDisposable
         }
     }
 
+    /// <summary>
+    /// Orleans sends an app's call again if a connection breaks, and a later leader could accept what an earlier one has stored or refused.
+    /// After this, a second copy of the next call fails in the app instead, like a lost response.
+    /// </summary>
+    internal void SendOnlyOnce() => _sends = Sends.One;
+
+    /// <summary>Ends <see cref="SendOnlyOnce"/>. An embedded app shares this object with its silo, which may try several leaders.</summary>
+    internal void Arrive() => _sends = Sends.Any;
+
     /// <summary>Leaves the memory to the garbage collector, because an abandoned write may still use it.</summary>
     internal void KeepFromPool() => Volatile.Write(ref _owner, null);
+
+    private enum Sends
+    {
+        Any,
+        One,
+        NoMore,
+    }
 }

@@ -13,9 +13,6 @@ public static class QueueSetup
     // A dead letter has more headers than its job, and may compress less well.
     private const int LetterBytesExtra = 64 * 1024;
 
-    // A topic that has just been created may not have a leader yet.
-    private static readonly Retry Steps = new(TimeProvider.System, TimeSpan.FromSeconds(5), PauseMs: 100) { LeavesContext = true };
-
     private static readonly Dictionary<string, string> Retaining = new()
     {
         [ShareConfigs.OffsetReset] = "earliest",
@@ -31,10 +28,15 @@ public static class QueueSetup
 
     /// <summary>Creates a queue. Returns <see cref="ErrorCode.DuplicateResource"/> and changes nothing if the share group exists.</summary>
     public static Task<GroupReply> CreateAsync(IGrainFactory grains, QueueDefinition queue) =>
-        CreateAsync(grains, queue, CancellationToken.None);
+        CreateAsync(grains, queue, TimeProvider.System, CancellationToken.None);
 
     /// <summary>A caller that stops waiting must cancel, or the remaining steps could undo a later change of the queue.</summary>
-    internal static async Task<GroupReply> CreateAsync(IGrainFactory grains, QueueDefinition queue, CancellationToken stop)
+    internal static async Task<GroupReply> CreateAsync(
+        IGrainFactory grains,
+        QueueDefinition queue,
+        TimeProvider time,
+        CancellationToken stop
+    )
     {
         if (await CheckGroupAsync(grains, queue).ConfigureAwait(false) is { Error: not ErrorCode.None } obstacle)
         {
@@ -64,10 +66,12 @@ public static class QueueSetup
             // A silo asks again which topics retention must wait for when a configuration is written, and otherwise after 10 s.
             () => ConfigureAsync(queue.Name, configs.Where(each => each.Key == ShareConfigs.RetentionWaits)),
         ];
+        // A topic that has just been created may not have a leader yet.
+        var retry = new Retry(time, TimeSpan.FromSeconds(5), PauseMs: 100) { LeavesContext = true };
         foreach (Func<Task<GroupReply>> step in steps)
         {
             if (
-                await Steps
+                await retry
                     .IdempotentAsync(() => step().WaitOrAbandonAsync(stop), reply => reply.Error.IsRetriable(), stop: stop)
                     .ConfigureAwait(false) is
                 { Error: not ErrorCode.None } refusal

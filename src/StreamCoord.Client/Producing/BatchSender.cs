@@ -245,6 +245,7 @@ internal sealed class BatchSender(TopicPartition partition, TopicId topicId, Sen
         {
             return (BatchOutcome.Failed(new BatchFailure(down.Code, down.Message, MayBeWritten: false, down)), false, false);
         }
+        data.SendOnlyOnce();
         try
         {
             Task<AppendReply> append = _leader.Append(
@@ -319,10 +320,10 @@ internal sealed class BatchSender(TopicPartition partition, TopicId topicId, Sen
     }
 
     // Other retriable errors may come from a silo that forwarded the batch and got no response, or from a leader that wrote it.
-    // While replicas are missing, another copy of the call may reach a leader that has them.
     private static bool IsNothingWritten(ErrorCode error) =>
         error
-            is ErrorCode.ConcurrentTransactions
+            is ErrorCode.NotEnoughReplicas
+                or ErrorCode.ConcurrentTransactions
                 or ErrorCode.CoordinatorLoadInProgress
                 or ErrorCode.CoordinatorNotAvailable
                 or ErrorCode.NotCoordinator;

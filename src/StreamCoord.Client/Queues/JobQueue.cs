@@ -35,7 +35,7 @@ public sealed class JobQueue
         };
         using var returned = new CancellationTokenSource();
         Task<GroupReply> creation = _calls.AskAsync(
-            grains => QueueSetup.CreateAsync(grains, queue, returned.Token),
+            grains => QueueSetup.CreateAsync(grains, queue, _calls.Time, returned.Token),
             found => found.Error,
             cancellationToken
         );

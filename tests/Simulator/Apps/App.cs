@@ -107,7 +107,15 @@ internal sealed class App : IGrainReferenceRuntime
 
         Task<Response> SendAsync(BrokerSilo through, double lateMs)
         {
-            IInvokable sent = Transmit(request, through);
+            IInvokable sent;
+            try
+            {
+                sent = Transmit(request, through);
+            }
+            catch (OrleansException refusal)
+            {
+                return Task.FromResult(Response.FromException(refusal));
+            }
             return _cluster.Network.CallAsync(Process, through.Process, Cluster.CallTimeoutMs, async () =>
             {
                 await Task.Delay(TimeSpan.FromMilliseconds(lateMs), through.Process);

@@ -51,15 +51,9 @@ internal sealed class OneTimeCaller(Cluster cluster) : AppWorkload(cluster, "onc
         });
         Require(WriteCheck.Run(_creates, [.. children.Select(child => child.Split('_')[0])]));
 
-        var reader = new PartitionReader(Client, new Route.Leader(Name, 0));
-        List<long> stored = await reader.ReadAllAsync();
+        List<long> stored = await new PartitionReader(Client, new Route.Leader(Name, 0)).ReadAllAsync();
         Require(_delivered.Except(stored).Select(value => $"The acknowledged record {value} is lost."));
-        // Only sequence numbers would let the next leader recognize a batch.
-        Require(
-            from each in stored.Zip(reader.Epochs).CountBy(record => record)
-            where each.Value > 1
-            select $"The record {each.Key.First} is stored {each.Value} times in leader epoch {each.Key.Second}."
-        );
+        Require(from each in stored.CountBy(value => value) where each.Value > 1 select $"Record {each.Key} is stored {each.Value} times.");
     }
 
     private async Task CreateZNodeAsync(App app)

@@ -100,6 +100,7 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             [new UnawaitedSender(cluster)],
             [new OneTimeCaller(cluster)],
             [new KeyCreator(cluster)],
+            [new LetterKeeper(cluster)],
             [new Leader(cluster, "first-leader", leaders), new Leader(cluster, "second-leader", leaders)],
         ];
         return

@@ -3,6 +3,8 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.Partitions;
+using StreamCoord.Records;
 using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
@@ -44,16 +46,38 @@ public sealed class ResentCallTests(OutsideFixture outside)
         await using Producer producer = ClientOf(app).CreateProducer(new() { IsIdempotent = false });
 
         Task send = producer.ProduceAsync(partition.Topic, OutgoingRecord.Of(null, Marker), Stop).AsTask();
-        await Poll.UntilAsync(async () => await CountAsync() == 1);
+        await Poll.UntilAsync(async () => await CountAsync(partition) == 1);
         _connection.Break();
         Exception? failure = await Record.ExceptionAsync(() => send);
 
-        Assert.Equal(1, await CountAsync());
+        Assert.Equal(1, await CountAsync(partition));
         Assert.True(Assert.IsType<DeliveryFailedException>(failure).MayBeWritten);
-        Assert.Contains("arrived twice", failure.Message, StringComparison.Ordinal);
-
-        async Task<long> CountAsync() => (await outside.Client.Topics.DescribeAsync(partition, Stop)).LogEndOffset.Value;
+        // The copy has not left the app, so no later leader can get it.
+        Assert.Contains("A connection broke while the records were sent", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(1, (await producer.ProduceAsync(partition.Topic, OutgoingRecord.Of(null, "next"), Stop)).Offset.Value);
     }
+
+    [Fact]
+    public async Task OneCallOfThePartitionsGrain_StoresOneRecord()
+    {
+        var partition = new TopicPartition(await outside.CreateTopicAsync(), 0);
+        using IHost app = await StartAppAsync();
+        using var builder = new RecordBatchBuilder();
+        builder.Append(TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds(), NullableBytes.Null, "sent-twice"u8);
+        using RecordData batch = builder.Build();
+        IPartitionGrain grain = app.Services.GetRequiredService<IGrainFactory>().GetGrain<IPartitionGrain>(partition.ToString());
+
+        Task append = grain.Append(new(batch, RequiredAcks.All));
+        await Poll.UntilAsync(async () => await CountAsync(partition) == 1);
+        _connection.Break();
+        OrleansException failure = await Assert.ThrowsAsync<OrleansException>(() => append);
+
+        Assert.Equal(1, await CountAsync(partition));
+        Assert.Contains("arrived twice", failure.Message, StringComparison.Ordinal);
+    }
+
+    private async Task<long> CountAsync(TopicPartition partition) =>
+        (await outside.Client.Topics.DescribeAsync(partition, Stop)).LogEndOffset.Value;
 
     // A ping that timed out would end the call before its copy does.
     private static StreamCoordClient ClientOf(IHost app) =>

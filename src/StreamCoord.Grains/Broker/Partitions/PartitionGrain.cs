@@ -47,13 +47,16 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     }
 
     /// <inheritdoc/>
-    public Task<AppendReply> Append(AppendRequest request) =>
-        RunAsync(
+    public Task<AppendReply> Append(AppendRequest request)
+    {
+        request.Data.Arrive();
+        return RunAsync(
             LeadAsync,
             replica => replica.Log.Stalls.WaitAsync(parts.Appends.AppendAsync(_partition, replica, request), request.Data),
             leader => leader.Append(request.TopicId is null ? request with { TopicId = _topicId } : request),
             AppendReply.Refused
         );
+    }
 
     /// <inheritdoc/>
     public async Task<TermReply> BeginTerm()
