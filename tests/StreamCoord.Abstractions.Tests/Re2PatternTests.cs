@@ -90,6 +90,16 @@ public sealed class Re2PatternTests
         Assert.True(Parse("a" + string.Concat(Enumerable.Repeat("?(?)", 2_400))).Matches("a"));
     }
 
+    [Fact]
+    public void TheCost_IsWhatTheNamesReallyTake()
+    {
+        string[] names = [.. Enumerable.Range(0, 100).Select(number => $"{number}-of-the-shop's-topics")];
+
+        Assert.Null(Parse(string.Join('|', names)).CheckCost(names, stepsMax: 100_000));
+        Assert.Contains("too long", Parse("(.*){100}").CheckCost(names, stepsMax: 100_000), StringComparison.Ordinal);
+        Assert.NotNull(Parse($"[{new string('!', 200)}!-~]*").CheckCost(names, stepsMax: 100_000));
+    }
+
     private static Re2Pattern Parse(string text)
     {
         Assert.Null(Re2Pattern.TryParse(text, out Re2Pattern? pattern));

@@ -22,7 +22,7 @@ internal sealed class PatternPart
 
     /// <summary>One character. The size is the number of ranges and classes that the test goes through.</summary>
     public static PatternPart Character(Func<int, bool> test, int size = 1) =>
-        new(size, (states, next) => Append(states, new(next) { Reads = test }));
+        new(size, (states, next) => Append(states, new(next) { Reads = test, Steps = size }));
 
     public static PatternPart Place(Func<int, int, bool> test) => new(1, (states, next) => Append(states, new(next) { Requires = test }));
 
@@ -37,7 +37,10 @@ internal sealed class PatternPart
         );
 
     /// <summary>Repeats the part. A null maximum stands for any number.</summary>
-    public PatternPart Repeat(int min, int? max) =>
+    /// <remarks>One repetition adds nothing to the size, so nesting it would make work that no limit counts.</remarks>
+    public PatternPart Repeat(int min, int? max) => (min, max) == (1, 1) ? this : WriteOut(min, max);
+
+    private PatternPart WriteOut(int min, int? max) =>
         new(max is { } most ? ((long)_size * most) + most - min : ((long)_size * Math.Max(min, 1)) + 1, (states, next) =>
         {
             (int first, int required) = (next, min);

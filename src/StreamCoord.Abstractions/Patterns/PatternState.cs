@@ -10,6 +10,9 @@ internal readonly record struct PatternState(int Next)
     /// <summary>Tests a code point; null if the state reads none.</summary>
     public Func<int, bool>? Reads { get; init; }
 
+    /// <summary>The number of ranges and classes that <see cref="Reads"/> goes through, and otherwise 1.</summary>
+    public int Steps { get; init; } = 1;
+
     /// <summary>Tests the characters before and after the place; null if any will do.</summary>
     public Func<int, int, bool>? Requires { get; init; }
 

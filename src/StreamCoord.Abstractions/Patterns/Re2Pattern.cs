@@ -14,6 +14,9 @@ internal sealed class Re2Pattern
 {
     private const int Accepting = 0;
 
+    /// <summary>About a second. Several hundred names as alternatives take a third of it for 10,000 topics.</summary>
+    private const long StepsMax = 200_000_000;
+
     private readonly PatternState[] _states;
     private readonly int _start;
 
@@ -39,7 +42,27 @@ internal sealed class Re2Pattern
         }
     }
 
+    /// <summary>Returns an error message if matching all these names would hold up a thread for too long, and otherwise null.</summary>
+    public string? CheckCost(IEnumerable<string> names, long stepsMax = StepsMax)
+    {
+        long stepsLeft = stepsMax;
+        if (names.Sum(name => name.Length + 1L) * _states.Sum(state => state.Steps) > stepsMax)
+        {
+            foreach (string name in names.TakeWhile(_ => stepsLeft >= 0))
+            {
+                Matches(name, ref stepsLeft);
+            }
+        }
+        return stepsLeft < 0 ? "Matching it against all names would take too long. Use fewer repetitions and alternatives." : null;
+    }
+
     public bool Matches(string name)
+    {
+        long unlimited = long.MaxValue;
+        return Matches(name, ref unlimited);
+    }
+
+    private bool Matches(string name, ref long stepsLeft)
     {
         int count = _states.Length;
         int[] memory = ArrayPool<int>.Shared.Rent(3 * count);
@@ -49,7 +72,10 @@ internal sealed class Re2Pattern
         foreach (Rune character in name.EnumerateRunes())
         {
             walk.Spread(previous, character.Value);
-            walk.Read(previous = character.Value);
+            if ((stepsLeft -= walk.Read(previous = character.Value)) < 0)
+            {
+                break;
+            }
         }
         walk.Spread(previous, PatternState.Edge);
         bool matches = walk.Has(Accepting);
@@ -89,8 +115,10 @@ internal sealed class Re2Pattern
             }
         }
 
-        public void Read(int character)
+        /// <summary>Returns the number of steps that it took.</summary>
+        public int Read(int character)
         {
+            int steps = 0;
             Span<int> from = _current;
             int count = _count;
             _current = _former;
@@ -98,11 +126,13 @@ internal sealed class Re2Pattern
             (_count, _step) = (0, _step + 1);
             foreach (int index in from[..count])
             {
+                steps += states[index].Steps;
                 if (states[index].Reads?.Invoke(character) == true)
                 {
                     Reach(states[index].Next);
                 }
             }
+            return steps;
         }
 
         private void Reach(int state)

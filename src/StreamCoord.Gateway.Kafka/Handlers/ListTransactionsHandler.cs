@@ -28,6 +28,10 @@ internal sealed class ListTransactionsHandler(IGrainFactory grains, TimeProvider
             return new ListTransactionsResponse { ErrorCode = (short)ErrorCode.InvalidRegularExpression };
         }
         ListTransactionsReply reply = await grains.GetGrain<ITransactionCatalogueGrain>(0).ListOwn();
+        if (pattern?.CheckCost(reply.Transactions.Select(transaction => transaction.TransactionalId)) is not null)
+        {
+            return new ListTransactionsResponse { ErrorCode = (short)ErrorCode.InvalidRegularExpression };
+        }
         HashSet<TransactionState> states = [.. request.StateFilters.Where(IsState).Select(Enum.Parse<TransactionState>)];
         long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
         return new ListTransactionsResponse

@@ -109,7 +109,7 @@ public sealed class ConsumerGroup : IGroup
         long nowMs
     )
     {
-        if ((HeartbeatChecks.Check(GroupId, request) ?? (_isDead ? _refusals.Gone : null)) is { } illegal)
+        if ((HeartbeatChecks.Check(GroupId, request, image) ?? (_isDead ? _refusals.Gone : null)) is { } illegal)
         {
             return ConsumerHeartbeatReply.Refused(illegal.Error, illegal.Message!);
         }

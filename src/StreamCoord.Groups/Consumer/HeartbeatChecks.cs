@@ -12,12 +12,12 @@ internal static class HeartbeatChecks
     private const int TopicsMax = 100_000;
     private const int PartitionsMax = 1_000_000;
 
-    public static GroupReply? Check(string groupId, ConsumerHeartbeatRequest request)
+    public static GroupReply? Check(string groupId, ConsumerHeartbeatRequest request, TopicImage image)
     {
         return CheckTexts(groupId, request)
             ?? CheckEpoch(request)
             ?? (request.Epoch == GroupEpoch.Joining ? CheckJoin(request) : null)
-            ?? CheckWishes(request);
+            ?? CheckWishes(request, image);
     }
 
     private static GroupReply? CheckTexts(string groupId, ConsumerHeartbeatRequest request)
@@ -75,13 +75,15 @@ internal static class HeartbeatChecks
             : null;
     }
 
-    private static GroupReply? CheckWishes(ConsumerHeartbeatRequest request)
+    private static GroupReply? CheckWishes(ConsumerHeartbeatRequest request, TopicImage image)
     {
         if (request.Assignor is { } assignor && !PartitionAssignors.Contains(assignor))
         {
             return ConsumerRefusals.BadAssignor(assignor, PartitionAssignors.Names);
         }
-        return request.TopicPattern is { Length: > 0 } pattern && Re2Pattern.TryParse(pattern, out _) is { } problem
+        return
+            request.TopicPattern is { Length: > 0 } pattern
+            && (Re2Pattern.TryParse(pattern, out Re2Pattern? parsed) ?? parsed!.CheckCost(image.Names)) is { } problem
             ? ConsumerRefusals.BadPattern(pattern, problem)
             : null;
     }

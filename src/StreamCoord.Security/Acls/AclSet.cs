@@ -28,6 +28,11 @@ public sealed class AclSet
     /// <summary>The rules whose host no client can match.</summary>
     public IReadOnlyList<AclBinding> WithInvalidHost => field ??= [.. All.Where(acl => !acl.Rule.HasValidHost)];
 
+    /// <summary>False if every ACL is for all hosts.</summary>
+    public bool NamesHosts => WithHost.Count > 0;
+
+    private IReadOnlyList<AclBinding> WithHost => field ??= [.. All.Where(acl => acl.Rule.Host != AclRule.AnyHost).Take(1)];
+
     // All roles of the users who have some under the former spelling of their certificate's subject.
     private Dictionary<string, IReadOnlySet<string>> RespelledRoles =>
         field ??= Roles

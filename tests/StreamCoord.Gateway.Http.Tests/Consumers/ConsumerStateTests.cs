@@ -125,7 +125,7 @@ public sealed class ConsumerStateTests
     public void Subscriptions_exclude_each_other_until_they_end()
     {
         var state = new ConsumerState();
-        Assert.Null(SubscriptionPattern.TryParse("t.*", out SubscriptionPattern? pattern));
+        Assert.Null(SubscriptionPattern.TryParse("t.*", [], out SubscriptionPattern? pattern));
         Assert.Null(state.Subscribe(["a"]));
         Assert.Null(state.Subscribe(["b"]));
         Assert.NotNull(state.Subscribe(pattern!));
@@ -159,7 +159,7 @@ public sealed class ConsumerStateTests
     [InlineData(@"x\d{2}", "x12", true)]
     public void A_pattern_matches_whole_names(string text, string topic, bool matches)
     {
-        Assert.Null(SubscriptionPattern.TryParse(text, out SubscriptionPattern? pattern));
+        Assert.Null(SubscriptionPattern.TryParse(text, [], out SubscriptionPattern? pattern));
         Assert.Equal(matches, pattern!.Matches(topic));
     }
 
@@ -171,5 +171,5 @@ public sealed class ConsumerStateTests
     [InlineData("(?=a)")]
     [InlineData("(a{100}){100}")]
     [InlineData("a{2000}")]
-    public void A_pattern_that_could_take_long_is_refused(string text) => Assert.NotNull(SubscriptionPattern.TryParse(text, out _));
+    public void A_pattern_that_could_take_long_is_refused(string text) => Assert.NotNull(SubscriptionPattern.TryParse(text, [], out _));
 }

@@ -12,11 +12,11 @@ internal sealed class SubscriptionPattern
     /// <summary>The expression.</summary>
     public string Text { get; }
 
-    /// <summary>Parses an expression. Returns an error message, or null on success.</summary>
-    public static string? TryParse(string text, out SubscriptionPattern? pattern)
+    /// <summary>Parses an expression that will be matched against these topics. Returns an error message, or null on success.</summary>
+    public static string? TryParse(string text, IEnumerable<string> topics, out SubscriptionPattern? pattern)
     {
         Re2Pattern? parsed = null;
-        string? problem = text.Length == 0 ? "It is empty." : Re2Pattern.TryParse(text, out parsed);
+        string? problem = text.Length == 0 ? "It is empty." : Re2Pattern.TryParse(text, out parsed) ?? parsed!.CheckCost(topics);
         pattern = parsed is null ? null : new SubscriptionPattern(text, parsed);
         return problem;
     }

@@ -1,16 +1,22 @@
 using Microsoft.Extensions.Options;
 using StreamCoord.Security;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.V2;
 
 /// <summary>Handles /subscription (group assignment) and /assignments (manual assignment) of a v2 consumer. Thread-safe.</summary>
-internal sealed class V2SubscriptionResource(ConsumerInstances instances, TopicAccess access, IOptions<HttpGatewayOptions> options)
+internal sealed class V2SubscriptionResource(
+    ConsumerInstances instances,
+    TopicAccess access,
+    IGrainFactory grains,
+    IOptions<HttpGatewayOptions> options
+)
 {
     public async Task SubscribeAsync(HttpContext context)
     {
         ConsumerInstance instance = instances.Get(context);
         SubscriptionBody body = await V2Body.ReadAsync(context, ConsumerJson.Default.SubscriptionBody);
-        Func<ConsumerState, string?> subscribe = SubscriptionOf(context, body);
+        Func<ConsumerState, string?> subscribe = await SubscriptionOfAsync(context, body);
         await instance.UseAsync(
             async _ =>
             {
@@ -84,7 +90,7 @@ internal sealed class V2SubscriptionResource(ConsumerInstances instances, TopicA
         }
     }
 
-    private Func<ConsumerState, string?> SubscriptionOf(HttpContext context, SubscriptionBody body)
+    private async Task<Func<ConsumerState, string?>> SubscriptionOfAsync(HttpContext context, SubscriptionBody body)
     {
         if ((body.Topics is null) == (body.TopicPattern is null))
         {
@@ -92,7 +98,8 @@ internal sealed class V2SubscriptionResource(ConsumerInstances instances, TopicA
         }
         if (body.TopicPattern is { } text)
         {
-            return SubscriptionPattern.TryParse(text, out SubscriptionPattern? pattern) is { } problem
+            IEnumerable<string> all = await grains.GetGrain<ITopicCatalogueGrain>(0).List();
+            return SubscriptionPattern.TryParse(text, all, out SubscriptionPattern? pattern) is { } problem
                 ? throw new RequestException(GatewayErrors.Unprocessable($"Payload error. The pattern cannot be used: {problem}"))
                 : state => state.Subscribe(pattern!);
         }

@@ -168,7 +168,9 @@ internal sealed partial class LiveGroup
         }
         if (_consumers is { } consumers && !TryBecomeClassic())
         {
-            JoinGroupReply reply = consumers.Group.Join(request, _around.NewId(), _around.Visible.Current, NowMs);
+            JoinGroupReply reply = _around.Visible.IsLoaded
+                ? consumers.Group.Join(request, _around.NewId(), _around.Visible.Current, NowMs)
+                : JoinGroupReply.Refused(ErrorCode.CoordinatorLoadInProgress, VisibleTopics.Loading, request.MemberId);
             return AnswerAsync(consumers, reply, (error, message) => JoinGroupReply.Refused(error, message, request.MemberId));
         }
         var token = new RequestToken(++_lastToken);
@@ -197,9 +199,10 @@ internal sealed partial class LiveGroup
     {
         if (_consumers is { } consumers)
         {
-            return AnswerAsync(consumers, consumers.Group.Heartbeat(request, _around.Visible.Current, NowMs), (error, message) =>
-                new GroupReply(error, message)
-            );
+            GroupReply answer = _around.Visible.IsLoaded
+                ? consumers.Group.Heartbeat(request, _around.Visible.Current, NowMs)
+                : new(ErrorCode.CoordinatorLoadInProgress, VisibleTopics.Loading);
+            return AnswerAsync(consumers, answer, (error, message) => new GroupReply(error, message));
         }
         GroupReply reply = _classic.Heartbeat(request, NowMs);
         Carry();
@@ -250,9 +253,7 @@ internal sealed partial class LiveGroup
     {
         if (!_around.Visible.IsLoaded)
         {
-            return Task.FromResult(
-                ConsumerHeartbeatReply.Refused(ErrorCode.CoordinatorLoadInProgress, "The coordinator is loading the ACLs. Try again.")
-            );
+            return Task.FromResult(ConsumerHeartbeatReply.Refused(ErrorCode.CoordinatorLoadInProgress, VisibleTopics.Loading));
         }
         if (_consumers is null)
         {
@@ -578,7 +579,16 @@ internal sealed partial class LiveGroup
     }
 
     private ConsumerHeartbeatReply Heartbeat(ConsumerGroup group, ConsumerHeartbeatRequest request) =>
-        group.Heartbeat(request, _around.NewId(), _around.Visible.Current, _around.Configs.TimesOf(_group.GroupId), NowMs);
+        group.Heartbeat(
+            request with
+            {
+                Subscriber = _around.Visible.Generalize(request.Subscriber),
+            },
+            _around.NewId(),
+            _around.Visible.Current,
+            _around.Configs.TimesOf(_group.GroupId),
+            NowMs
+        );
 
     private async Task<ConsumerHeartbeatReply> UpgradeAsync(ConsumerHeartbeatRequest request)
     {

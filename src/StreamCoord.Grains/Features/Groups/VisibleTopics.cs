@@ -8,6 +8,8 @@ namespace StreamCoord.Grains.Groups;
 /// <summary>This silo's topics, together with the ACLs that decide which of them a member's pattern matches. Thread-safe.</summary>
 internal sealed class VisibleTopics(TopicImages topics, AuthorizationOptions options, Lazy<ISecurityStore> store)
 {
+    public const string Loading = "The coordinator is loading the ACLs. Try again.";
+
     // Replaced when the ACLs change, which makes groups resolve their patterns again. A race costs only one more resolution.
     private volatile Permissions? _permissions;
 
@@ -31,6 +33,10 @@ internal sealed class VisibleTopics(TopicImages topics, AuthorizationOptions opt
             return topics.Current.Under(known);
         }
     }
+
+    /// <summary>A group resolves a pattern once for each client. Unless an ACL names a host, one user's members count as one.</summary>
+    public Subscriber? Generalize(Subscriber? client) =>
+        client is null || !options.Enabled || store.Value.Current.Acls.NamesHosts ? client : client with { Host = AclRule.AnyHost };
 
     private sealed class Permissions(AclSet acls, AuthorizationOptions options) : ITopicPermissions
     {
