@@ -35,7 +35,13 @@ internal static class DatabaseUpgrade
             )
         );
         await using KnownLeadership known = await KnownLeadership.OpenAsync(dataDirectory);
-        if (await known.FindDatabaseAsync() is { } before && DatabaseIdentity.HaveSameTable(before, identity))
+        // An outdated copy, as from a rehearsal, is refused. The silo must then still know its own database.
+        if (
+            await known.FindDatabaseAsync() is { } before
+            && before != identity
+            && DatabaseIdentity.HaveSameTable(before, identity)
+            && known.FindProblem(await new SqlClusterStore(database).Leadership.ReadAllAsync(), known.Now, isWhole: true) is null
+        )
         {
             await known.StoreDatabaseAsync(identity);
         }
