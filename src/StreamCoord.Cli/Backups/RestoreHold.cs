@@ -13,17 +13,14 @@ internal sealed class RestoreHold(Invocation call, IObjectStore store, string na
 
     public async Task RunAsync(Func<Task> read)
     {
-        if (
-            StoredBackup.TryParse(name, 0) is not { } backup
-            || await RestoreHolds.FindPrefixAsync(store, backup, call.Stop) is not { } prefix
-        )
+        if (StoredBackup.TryParse(name, 0) is not { } backup || await FindPrefixAsync(backup) is not { } prefix)
         {
             await read();
             return;
         }
         if (await TryRenewAsync(prefix, backup, call.Stop) is { } failure)
         {
-            call.Terminal.Note($"If the cluster still runs, its schedule may delete {name} while it is read. {failure}");
+            Warn(failure);
         }
         using var ended = new CancellationTokenSource();
         Task renewing = RenewAsync(prefix, backup, ended.Token);
@@ -38,6 +35,22 @@ internal sealed class RestoreHold(Invocation call, IObjectStore store, string na
             await ReleaseAsync(_key);
         }
     }
+
+    private async Task<string?> FindPrefixAsync(StoredBackup backup)
+    {
+        try
+        {
+            return await RestoreHolds.FindPrefixAsync(store, backup, call.Stop);
+        }
+        catch (IOException failure)
+        {
+            Warn(failure.Message);
+            return null;
+        }
+    }
+
+    private void Warn(string failure) =>
+        call.Terminal.Note($"If the cluster still runs, its schedule may delete {name} while it is read. {failure}");
 
     private async Task RenewAsync(string prefix, StoredBackup backup, CancellationToken ended)
     {

@@ -285,8 +285,10 @@ public sealed class BackupRunTests : IDisposable
         Assert.Equal((2, null), ((await _settings.Target.ListAsync(Cancelled)).Count, _progress.Undeleted));
     }
 
-    [Fact]
-    public async Task ArchivesInAnArchiveClass_Expire_UnlessTheirKeyIsMissing()
+    [Theory]
+    [InlineData(true)]
+    [InlineData(false)]
+    public async Task ArchivesInAnArchiveClass_Expire_UnlessTheirKeyIsMissing(bool areKeysNoted)
     {
         Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
         await using S3Server s3 = await S3Server.StartAsync();
@@ -305,6 +307,11 @@ public sealed class BackupRunTests : IDisposable
             await WaitAYearAsync();
         }
         Assert.Equal(2, cold.Length);
+        if (!areKeysNoted)
+        {
+            // As after an upgrade, while the newest archive can still be read.
+            (_progress, cold) = (_progress with { KeyUses = null }, [cold.Min()!]);
+        }
 
         _keys = new(new([wrong], []));
         await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync());

@@ -26,15 +26,17 @@ internal sealed class LockExtension(IBackupStore store, IObjectLocks locks, Back
         }
         // If this backup needs an older object, so did the last one that is done (ADR 0070).
         (ObjectLock wanted, long lockedTo) = done?.Lock?.Covers(needed) == true ? (done.Lock, done.Number) : (AddMargin(needed, backup), 0);
+        bool isWhole = true;
         await Parallel.ForEachAsync(
             ListedObject
-                .ListAsync(objects, copies, (_, entry) => entry is null || IsNew(entry.Key))
+                .ListAsync(objects, copies, (_, entry) => entry is null || IsNew(entry.Key), lost: (_, _) => isWhole = false)
                 .Select(listed => listed.Key)
                 .Where(IsNew),
             new ParallelOptions { MaxDegreeOfParallelism = RequestsMax, CancellationToken = stop },
             (key, ended) => ExtendAsync(key, wanted, ended)
         );
-        return new(backup.Number, wanted);
+        // What an unreadable page leads to is not locked, so the next backup must go through everything again.
+        return new(backup.Number, isWhole ? wanted : null);
 
         bool IsNew(string key) => BackupKeys.NumberOf(key) > lockedTo;
     }

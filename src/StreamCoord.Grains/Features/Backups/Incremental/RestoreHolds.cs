@@ -22,16 +22,8 @@ internal static class RestoreHolds
     public static async Task<string?> FindPrefixAsync(IObjectStore store, StoredBackup backup, CancellationToken stop)
     {
         string series = backup.ClusterId;
-        try
-        {
-            return await store.ListFolderAsync(OfIncremental(series), stop).AnyAsync(stop) ? OfIncremental(series)
-                : await store.ListFolderAsync(BackupProgress.ClaimsOf(series), stop).AnyAsync(stop) ? OfArchives(series)
-                : null;
-        }
-        catch (IOException)
-        {
-            // If the store has failed, the restore reports that.
-            return null;
-        }
+        return await store.ListFolderAsync(OfIncremental(series), stop).AnyAsync(stop) ? OfIncremental(series)
+            : await store.ListFolderAsync(BackupProgress.ClaimsOf(series), stop).AnyAsync(stop) ? OfArchives(series)
+            : null;
     }
 }

@@ -72,7 +72,7 @@ internal sealed class BackupRun(
             if ((name ?? stored.FirstOrDefault()?.Name) is { } newest && newest != _progress.Verified)
             {
                 await VerifyAsync(newest, stored.Find(backup => backup.Name != newest), stop);
-                await NoteKeyAsync(newest, stored, stop);
+                await NoteKeysAsync(newest, stored, stop);
             }
             // Before the expiry, which only hides a locked backup.
             await (_incremental?.LockAsync(stored, stop) ?? Task.CompletedTask);
@@ -165,13 +165,30 @@ internal sealed class BackupRun(
         _progress = _progress with { Undeleted = _progress.Undeleted ?? unswept };
     }
 
-    // An archive's header cannot be read once it has moved to an archive class.
-    private async Task NoteKeyAsync(string name, List<StoredBackup> stored, CancellationToken stop)
+    // An archive's header cannot be read once it has moved to an archive class. The first round also notes the archives from before.
+    private async Task NoteKeysAsync(string newest, List<StoredBackup> stored, CancellationToken stop)
     {
-        if (_store is EncryptedStore encrypted && await encrypted.FindKeyIdAsync(name, stop) is { } id)
+        if (_store is not EncryptedStore encrypted)
         {
-            _progress = _progress.WithKeyUse(id, StoredBackup.TryParse(name, 0)!.Number, oldest: stored.LastOrDefault()?.Number ?? 0);
+            return;
         }
+        IEnumerable<string> earlier = _progress.KeyUses is null ? stored.Select(backup => backup.Name).Reverse() : [];
+        BackupProgress noted = _progress with { KeyUses = _progress.KeyUses ?? new Dictionary<string, long>() };
+        foreach (string name in earlier.Union([newest]))
+        {
+            try
+            {
+                if (await encrypted.FindKeyIdAsync(name, stop) is { } id)
+                {
+                    noted = noted.WithKeyUse(id, StoredBackup.TryParse(name, 0)!.Number, oldest: stored.LastOrDefault()?.Number ?? 0);
+                }
+            }
+            catch (IOException) when (name != newest)
+            {
+                // The key of a later archive stands for this one's.
+            }
+        }
+        _progress = noted;
     }
 
     // With a wrong key file, the old archives may be the only ones that the right file opens.

@@ -88,12 +88,12 @@ internal sealed partial class ScheduledBackups(
     private string? Problem =>
         Progress?.Error is { } error ? $"The scheduled backup failed and will be retried: {error}"
         : Progress?.Gap is { } gap ? $"The last scheduled backup is stored, but has a gap. {gap}"
-        : Progress?.Incremental?.LockFailure is { } unlocked
-            ? $"The objects of a backup may be locked for a shorter time than its manifest. {unlocked} "
-                + "Allow s3:GetObjectRetention and s3:PutObjectRetention, or in Azure to set immutability policies."
         : Progress?.Vanished is { } vanished
             ? $"The backup target '{target.Settings.Location}' no longer has the earlier backups, such as {vanished.Name}. "
                 + "Check its mount. If it is a new target, this problem ends with the first backup after a day."
+        : Progress?.Incremental?.LockFailure is { } unlocked
+            ? $"The objects of a backup may be locked for a shorter time than its manifest. {unlocked} "
+                + "Allow s3:GetObjectRetention and s3:PutObjectRetention, or in Azure to set immutability policies."
         : null;
 
     protected override Task StartAsync()
