@@ -43,6 +43,7 @@ public sealed class GivenTimeTests(UndoSite fixture) : IClassFixture<UndoSite>
     [Theory]
     [InlineData("4102444800")]
     [InlineData("20990131")]
+    [InlineData("209901311200")]
     [InlineData("20990131120000")]
     [InlineData("30")]
     public async Task AnAmbiguousNumber_ResetsNothing(string time)
@@ -74,7 +75,9 @@ public sealed class GivenTimeTests(UndoSite fixture) : IClassFixture<UndoSite>
     [Theory]
     [InlineData("/v1/topics/{0}/partitions/0/offset?at=1769860800")]
     [InlineData("/v1/records:export?topic={0}&to=1769860800")]
-    public async Task SecondsOverHttp_AreRefused(string path)
+    [InlineData("/v1/topics/{0}/partitions/0/offset?at=20260131")]
+    [InlineData("/v1/topics/{0}/partitions/0/offset?at=1769860800000000")]
+    public async Task OtherUnitsOverHttp_AreRefused(string path)
     {
         await Site.RunAsync($"produce {_topic}", "a\n");
         using var http = new HttpClient { BaseAddress = Site.Server.HttpAddress };

@@ -21,6 +21,19 @@ internal static partial class GivenTimes
             ? time
             : null;
 
+    /// <summary>True if a number is more likely another unit than milliseconds since 1970, or a date such as 202601311200.</summary>
+    public static bool IsAmbiguous(long number) =>
+        IsInSeconds(number)
+        || IsInSeconds(number / 1_000_000)
+        || IsInSeconds(number / 1_000_000_000)
+        || DateTime.TryParseExact(
+            number.ToString(CultureInfo.InvariantCulture),
+            ["20yyMMdd", "20yyMMddHHmm", "20yyMMddHHmmss"],
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.None,
+            out _
+        );
+
     /// <summary>True for the years 2001 to 2100 in seconds since 1970. As milliseconds, they would be early in 1970.</summary>
     public static bool IsInSeconds(long timestamp) => timestamp is >= 1_000_000_000 and <= 4_102_444_800;
 }

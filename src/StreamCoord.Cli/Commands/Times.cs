@@ -16,6 +16,7 @@ internal static class Times
             { Length: 10 } seconds when text[0] == '@' && seconds.All(char.IsAsciiDigit) => $"{seconds}000",
             // Other numbers are more likely seconds, microseconds, an age or a date such as 20260131 than a time before 1973 or after 2286.
             [_, ..] digits when digits.All(char.IsAsciiDigit) => digits is "0" or { Length: 12 or 13 }
+            && !GivenTimes.IsAmbiguous(long.Parse(digits, CultureInfo.InvariantCulture))
                 ? digits
                 : throw CliException.Usage(
                     $"The time '{text}' is ambiguous. Give milliseconds since 1970, seconds after an @ as in @1769860800, "

@@ -91,7 +91,7 @@ internal static class RequestParameters
     /// <summary>Milliseconds since 1970 in the query, or null.</summary>
     public static long? OptionalTime(HttpContext context, string name) =>
         Query(context, name) is not { } text ? null
-        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long timeMs) && !GivenTimes.IsInSeconds(timeMs) ? timeMs
+        : long.TryParse(text, NumberStyles.None, CultureInfo.InvariantCulture, out long timeMs) && !GivenTimes.IsAmbiguous(timeMs) ? timeMs
         : throw new RequestException(
             GatewayErrors.InvalidRequest($"The parameter {name} is '{text}': expected milliseconds since 1970, not seconds or a date.")
         );
