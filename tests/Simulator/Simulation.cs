@@ -14,6 +14,7 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
     private int _seed;
     private int _runCount;
     private int _failureCount;
+    private volatile bool _isInterrupted;
 
     /// <summary>Returns the exit code.</summary>
     public int Run()
@@ -21,6 +22,8 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
         // The runtime keeps a meter, and so its silo, until it is disposed. A killed silo disposes nothing.
         using var listener = new MeterListener { InstrumentPublished = (instrument, _) => _meters.Add(instrument.Meter) };
         listener.Start();
+        // The first Ctrl-C ends a long run after its current schedule, so that its results are printed.
+        Console.CancelKeyPress += (_, press) => (press.Cancel, _isInterrupted) = (!_isInterrupted, true);
         long started = Stopwatch.GetTimestamp();
         using var driver = new Driver(RunAll().GetEnumerator());
         if (!driver.Run())
@@ -32,12 +35,14 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
             $"{_runCount} schedules from seed {firstSeed} in {Stopwatch.GetElapsedTime(started).TotalSeconds:F1} s: "
                 + $"{_failureCount} failed, fingerprint {_fingerprint:x16}"
         );
-        return _failureCount == 0 ? 0 : 1;
+        return _failureCount > 0 ? 1
+            : _isInterrupted ? 130
+            : 0;
     }
 
     private IEnumerable<(World, Func<bool>)> RunAll()
     {
-        for (; _runCount < count && _failureCount < failuresMax; _runCount++)
+        for (; _runCount < count && _failureCount < failuresMax && !_isInterrupted; _runCount++)
         {
             _seed = unchecked(firstSeed + _runCount);
             var world = new World(_seed, isTraced ? Console.Out : null);

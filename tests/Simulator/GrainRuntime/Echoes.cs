@@ -1,5 +1,8 @@
 using System.Reflection;
+using System.Text;
+using Orleans.Serialization.Invocation;
 using StreamCoord.Groups;
+using StreamCoord.Shares;
 using StreamCoord.TestSupport.Simulation;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
@@ -60,7 +63,14 @@ internal sealed class Echoes(World world)
         && !method.Name.EndsWith("Marker", StringComparison.Ordinal)
         && !IsRegistration(call.Context)
         && !call.Context.Any(entry => entry.Key == AppCopies.UnfencedKey)
-        && !IsUnfencedInKafka(method);
+        && !IsUnfencedInKafka(method)
+        && !IsRedrivenJob(call.Request);
+
+    // A redrive appends each job once, and fails if that has no response.
+    private static bool IsRedrivenJob(IInvokable request) =>
+        request.GetMethodName() == nameof(IPartitionGrain.Append)
+        && request.GetArgument(0) is AppendRequest append
+        && Encoding.Latin1.GetString(append.Data.Bytes.Span).Contains(QueueHeaders.Redriven, StringComparison.Ordinal);
 
     // A late InitProducerId fences its producer, and a late heartbeat gives up the partitions that its member has got since.
     private static bool IsUnfencedInKafka(MethodInfo method) =>

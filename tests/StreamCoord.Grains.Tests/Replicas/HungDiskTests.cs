@@ -30,6 +30,7 @@ public sealed class HungDiskTests
         {
             silo.RunAsync(new CreateOperation("/a", null, AclEntry.Open)).Ignore();
             await hung.Task.WaitAsync(RealTime.Limit(10), stop);
+            silo.Disk.OnLookup = () => repaired.Task.Wait(stop);
             // No job watches a simulated disk.
             DiskStalls stalls = silo.Services.GetRequiredService<LogManager>().Stalls;
             await Poll.AdvanceUntilAsync(stalls.Check, () => stalls.IsStalled);

@@ -33,6 +33,9 @@ public sealed class SimulatedDisk : ILogDisk
     /// <summary>Like <see cref="OnFlush"/>, before a file is opened for writing. Receives its path.</summary>
     public Action<string>? OnOpen { get; set; }
 
+    /// <summary>Called before a path is looked up or listed.</summary>
+    public Action? OnLookup { get; set; }
+
     /// <summary>Like <see cref="OnFlush"/>, before every read. Receives the file's path.</summary>
     public Action<string>? OnRead { get; set; }
 
@@ -183,6 +186,7 @@ public sealed class SimulatedDisk : ILogDisk
 
     public bool Exists(string path)
     {
+        OnLookup?.Invoke();
         path = KeyOf(path);
         lock (_gate)
         {
@@ -265,6 +269,7 @@ public sealed class SimulatedDisk : ILogDisk
 
     public IReadOnlyList<DiskEntry> List(string path)
     {
+        OnLookup?.Invoke();
         path = KeyOf(path);
         lock (_gate)
         {
@@ -374,7 +379,10 @@ public sealed class SimulatedDisk : ILogDisk
                     throw new IOException("Input/output error");
                 }
                 long growth = Math.Max(0, position + bytes.Length - file.LengthBytes);
-                long room = disk.CapacityBytes - disk._files.Values.Sum(other => other.LengthBytes);
+                long room =
+                    disk.CapacityBytes == long.MaxValue
+                        ? long.MaxValue
+                        : disk.CapacityBytes - disk._files.Values.Sum(other => other.LengthBytes);
                 if (growth > room)
                 {
                     file.Write(bytes[..(int)Math.Max(0, bytes.Length - (growth - Math.Max(0, room)))], position);
