@@ -60,6 +60,7 @@ public sealed class DatabaseUpkeepTests : IAsyncDisposable
         await _database.FailOverAsync();
         await Poll.ForAsync(() => _cluster.RunAsync(1, "problems"), list => list.Out.Contains("cluster recover"));
         Assert.Equal(ExitCodes.Refused, (await _cluster.RunAsync(1, "cluster status")).Code);
+        Assert.Contains("rolled back", (await _cluster.RunAsync(1, "cluster safe-to-stop 1")).Out, StringComparison.Ordinal);
         await _cluster.StopAsync(1);
         await AssertRefusedAsync("has seen version");
         await RecoverAsync();

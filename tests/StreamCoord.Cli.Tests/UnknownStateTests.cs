@@ -37,10 +37,11 @@ public sealed class UnknownStateTests
     [Theory]
     [InlineData("problems", "null", ExitCodes.Refused)]
     [InlineData("problems", "\"silo-silent\"", ExitCodes.Refused)]
-    [InlineData("problems", "\"groups-unread\"", ExitCodes.Refused)]
+    [InlineData("problems", "\"coordinator-unread\"", ExitCodes.Refused)]
     [InlineData("problems", "\"disk-filling\"", ExitCodes.Done)]
     [InlineData("cluster status", "null", ExitCodes.Refused)]
     [InlineData("cluster status", "\"store-unreachable\"", ExitCodes.Refused)]
+    [InlineData("cluster status", "\"silo-silent\"", ExitCodes.Refused)]
     [InlineData("cluster status", "\"disk-filling\"", ExitCodes.Done)]
     public async Task AProblem_DecidesTheExitCode_ByItsKind(string command, string kind, int code)
     {
@@ -60,6 +61,27 @@ public sealed class UnknownStateTests
         Assert.All(results, result => Assert.Equal(ExitCodes.Refused, result.Code));
         Assert.Contains("did not respond", results[0].Out, StringComparison.Ordinal);
         Assert.Contains("Some partitions could not be read", results[1].Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task TierStatus_OfATopic_FailsOnAProblemOfTheTier()
+    {
+        _answers["/v1/tier"] = """{"location":"l","topics":[],"problems":["Node 2: The bucket refuses uploads."]}""";
+        _answers["/v1/topics/t/tier"] = """{"items":[{"partition":0,"reason":"r"}],"total":1}""";
+
+        ToolResult status = await RunAsync("tier status t");
+
+        Assert.Equal((ExitCodes.Refused, true), (status.Code, status.Error.Contains("refuses uploads", StringComparison.Ordinal)));
+    }
+
+    [Fact]
+    public async Task MorePartitions_NeedConsent_IfTheUsageIsUnknown()
+    {
+        _answers["/v3/clusters/c/topics/t"] = """{"topic_name":"t"}""";
+
+        ToolResult refusal = await RunAsync("topics alter t --partitions 2");
+
+        Assert.Equal((ExitCodes.Refused, true), (refusal.Code, refusal.Error.Contains("usage is unknown", StringComparison.Ordinal)));
     }
 
     [Theory]

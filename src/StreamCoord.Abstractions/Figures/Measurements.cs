@@ -62,6 +62,10 @@ public sealed record NodeHealth(
     /// <summary>The clients whose records the node has appended in the last hour, by topic. Null from older silos.</summary>
     [Id(10)]
     public IReadOnlyDictionary<TopicId, string[]>? Writers { get; init; }
+
+    /// <summary>True if one of the node's transaction coordinators was unavailable.</summary>
+    [Id(11)]
+    internal bool LacksTransactions { get; init; }
 }
 
 /// <summary>A task of a stream processor. The application's id is also the name of its group.</summary>

@@ -22,7 +22,13 @@ internal static class MovedKeys
     /// <param name="configs">The topic's configs.</param>
     /// <param name="hasKeyedReader">Whether a processor or a stream provider reads the topic.</param>
     /// <param name="hasOrderedQueue">Whether a queue with order per key does.</param>
-    public static string? Warn(IReadOnlyDictionary<string, string> configs, bool hasKeyedReader, bool hasOrderedQueue)
+    /// <param name="hasUnknownReaders">Whether some groups could not be read.</param>
+    public static string? Warn(
+        IReadOnlyDictionary<string, string> configs,
+        bool hasKeyedReader,
+        bool hasOrderedQueue,
+        bool hasUnknownReaders
+    )
     {
         bool isCompacted = TopicConfigs.Value(configs, TopicConfigs.CleanupPolicy).Contains("compact", StringComparison.Ordinal);
         string?[] effects =
@@ -31,6 +37,7 @@ internal static class MovedKeys
             isCompacted ? "Compaction keeps such a key's old value, and a tombstone does not delete it." : null,
             hasKeyedReader ? "A processor must start again under a new id, and an Orleans stream cannot replay its earlier events." : null,
             hasOrderedQueue ? "A queue can deliver a key's new jobs before its unfinished ones." : null,
+            hasUnknownReaders ? "A coordinator is unavailable, so it is not known whether a processor or a queue relies on them." : null,
         ];
         string text = string.Join(' ', effects.OfType<string>());
         return text.Length == 0 ? null : $"With more partitions, most keys move to another one. {text}";

@@ -85,7 +85,11 @@ internal static class ClusterCommands
         bool seesAll = await SeesAllTopicsAsync(call);
         IReadOnlyList<Problem> listed = (await surveying)?.Problems ?? [];
         doubts.AddRange(silent.Select(broker => $"Broker {broker} does not respond."));
-        doubts.AddRange(listed.Where(problem => IsFault(problem) || (problem.Kind is null && !seesAll)).Select(problem => problem.Message));
+        doubts.AddRange(
+            listed
+                .Where(problem => IsFault(problem) || (problem.Kind is null && !seesAll) || (problem.Kind == "silo-silent" && silent is []))
+                .Select(problem => problem.Message)
+        );
         var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum)
         {
             UnknownPartitions = unknown,

@@ -71,7 +71,7 @@ internal static class InspectionCommands
         call.ShowAsync(
             ClusterApi.Overview(),
             overview => overview.Problems.Select(problem => problem.Describe()).DefaultIfEmpty("All is well."),
-            overview => !overview.Problems.Any(problem => problem.Kind is null or "silo-silent" or "groups-unread")
+            overview => !overview.Problems.Any(problem => problem.Kind is null or "silo-silent" or "coordinator-unread")
         );
 
     private static async Task<int> FiguresAsync(Invocation call)

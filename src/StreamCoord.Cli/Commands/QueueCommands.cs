@@ -215,11 +215,11 @@ internal static class QueueCommands
     private static async Task<int> ResetAsync(Invocation call)
     {
         string to = call.TimeOf(call.Value(To)!);
-        if (to != "earliest" && await TryDescribeAsync(call) is { Figures.Depth: > 0 and var depth })
+        if (to != "earliest" && await TryDescribeAsync(call) is { Figures: null or { Depth: > 0 } } queue)
         {
             await LossConfirmation.AskAsync(
                 call,
-                $"The group has {Counted.Of(depth, "unfinished job")}. It will skip those before the new start."
+                $"The group has {Amount(queue.Figures?.Depth, "unfinished job")}. It will skip those before the new start."
             );
         }
         return await ChangeAsync(call, QueueApi.Reset(call.Value(Group), call.Value(Topic), to), "Reset the group.");
@@ -227,15 +227,17 @@ internal static class QueueCommands
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
-        if (await TryDescribeAsync(call) is { Figures.Depth: var depth } queue && depth + (queue.Dead ?? 0) > 0)
+        if (await TryDescribeAsync(call) is ({ Figures: null or { Depth: > 0 } } or { Dead: > 0 }) and var queue)
         {
             await LossConfirmation.AskAsync(
                 call,
-                $"This forgets {Counted.Of(depth, "unfinished job")} and {Counted.Of(queue.Dead ?? 0, "dead letter")}."
+                $"This forgets {Amount(queue.Figures?.Depth, "unfinished job")} and {Amount(queue.Dead ?? 0, "dead letter")}."
             );
         }
         return await ChangeAsync(call, QueueApi.Remove(call.Value(Group)), "Deleted the group.");
     }
+
+    private static string Amount(long? count, string noun) => count is null ? $"an unknown number of {noun}s" : Counted.Of(count, noun);
 
     // The summary is used only for a warning. If the request is refused, the command continues without the warning.
     private static async Task<QueueSummary?> TryDescribeAsync(Invocation call)

@@ -30,7 +30,10 @@ internal static class SafeToStopCommand
             }
             await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
         }
-        string verdict = $"Broker {broker} is {(safety.IsSafe ? "safe to stop" : "not safe to stop yet")}.";
+        string verdict =
+            !safety.IsSafe ? $"Broker {broker} is not safe to stop yet."
+            : safety.Warnings.Count > 0 ? $"Broker {broker} is as safe to stop as it can be. Waiting does not change this:"
+            : $"Broker {broker} is safe to stop.";
         call.Print(safety, [verdict, .. safety.Obstacles, .. safety.Warnings]);
         return safety.IsSafe ? ExitCodes.Done : ExitCodes.Refused;
     }

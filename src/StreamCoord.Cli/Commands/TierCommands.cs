@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
@@ -78,7 +79,24 @@ internal static class TierCommands
             );
         }
         call.Print(all, page.Total == 0 ? () => call.Out.WriteLine($"Topic '{topic}' is not tiered.") : () => columns.WriteTo(call.Out));
-        return all.Count < page.Total ? throw CliException.Partial("partitions") : ExitCodes.Done;
+        IReadOnlyList<string> problems = page.Total == 0 ? [] : await ListProblemsAsync(call);
+        problems.ToList().ForEach(problem => call.Terminal.Note(problem));
+        return all.Count < page.Total ? throw CliException.Partial("partitions")
+            : problems.Count == 0 ? ExitCodes.Done
+            : ExitCodes.Refused;
+    }
+
+    private static async Task<IReadOnlyList<string>> ListProblemsAsync(Invocation call)
+    {
+        try
+        {
+            return (await call.SendAsync(TierApi.Status())).Problems;
+        }
+        catch (CliException refusal) when (refusal.Status == HttpStatusCode.Forbidden)
+        {
+            // A topic's users may see its partitions, but not the whole tier.
+            return [];
+        }
     }
 
     private static void Print(Invocation call, TierSummary tier)

@@ -134,13 +134,7 @@ internal static class TopicCommands
         {
             throw CliException.Usage("Nothing to change: give --partitions, --config or --delete-config.");
         }
-        if (
-            call.Value(Partitions) is not null
-            && await TopicListCommands.FindUsageAsync(call, call.Value(Topic)) is { GrowthWarning: { } warning }
-        )
-        {
-            await LossConfirmation.RequireAsync(call, warning);
-        }
+        await (call.Value(Partitions) is null ? Task.CompletedTask : ConfirmGrowthAsync(call, call.Value(Topic)));
         if (changes.Length > 0)
         {
             var body = new JsonObject { ["data"] = new JsonArray([.. changes]) };
@@ -156,6 +150,15 @@ internal static class TopicCommands
         }
         call.Print(await TopicListCommands.DescribeAsync(call, call.Value(Topic)), $"Altered topic {call.Value(Topic)}.");
         return ExitCodes.Done;
+    }
+
+    private static async Task ConfirmGrowthAsync(Invocation call, string topic)
+    {
+        string? warning =
+            await TopicListCommands.FindUsageAsync(call, topic) is { } usage ? usage.GrowthWarning
+            : await ExistsAsync(call, topic) ? "With more partitions, most keys move to another one. The topic's usage is unknown."
+            : null;
+        await (warning is null ? Task.CompletedTask : LossConfirmation.RequireAsync(call, warning));
     }
 
     private static async Task<int> DeleteAsync(Invocation call)

@@ -57,7 +57,8 @@ internal sealed class TopicUsageResource(
                 view.Snapshot.Groups.Values.Any(group => group.Readings.Any(each => each.Partition.Topic == name)),
                 view.Snapshot.Queues.Any(queue =>
                     queue.Value.DepthByTopic.ContainsKey(name) && shares?.SettingsOf(queue.Key).OrdersByKey == true
-                )
+                ),
+                view.Snapshot.AreGroupsIncomplete
             ),
         };
     }

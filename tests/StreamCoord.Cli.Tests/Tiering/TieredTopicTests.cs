@@ -64,6 +64,23 @@ public sealed class TieredTopicTests(TieredSite tiered, OneSilo plain) : IClassF
     }
 
     [Fact]
+    public async Task AnUnreadableObject_IsNotCalledDamaged()
+    {
+        string file = Assert.Single(Directory.GetFiles(await UploadAsync("unreadable", "a,b")));
+        byte[] content = await File.ReadAllBytesAsync(file, Stop);
+        File.Delete(file);
+        // Permissions would not stop root, but a link to itself does.
+        File.CreateSymbolicLink(file, file);
+
+        Assert.Contains("could not be read", await Site.RefusalOfAsync("tier verify unreadable"));
+        Assert.Contains("could not be read", await Site.RefusalOfAsync("tier discard-damaged unreadable --yes"));
+
+        File.Delete(file);
+        await File.WriteAllBytesAsync(file, content, Stop);
+        Assert.Contains("Intact: 1 object", await Site.RunAsync("tier verify unreadable"));
+    }
+
+    [Fact]
     public async Task ADamagedObject_IsUploadedAgain_OrElseCanBeGivenUp_AlsoInACompactedTopic()
     {
         await Site.RunAsync("topics create mended -c remote.storage.enable=true -c segment.ms=1 -c cleanup.policy=compact");

@@ -403,7 +403,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         {
             return Access.Refused(
                 ErrorCode.KafkaStorageError,
-                $"The leadership table cannot be written: {exception.Message}. Retry when it is available."
+                $"The leadership table cannot be written: {exception.Message.TrimEnd('.')}. Retry when it is available."
             );
         }
         catch (LeadershipRefusedException exception)

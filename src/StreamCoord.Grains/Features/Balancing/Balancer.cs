@@ -2,6 +2,7 @@ using StreamCoord.Brokers;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Balancing;
@@ -13,6 +14,7 @@ internal sealed class Balancer(
     ServiceTree tree,
     TopicPlaces places,
     TopicImages topics,
+    LeadershipCache rows,
     IClusterStore store,
     IClusterNodes nodes,
     IClusterManifestProvider manifests,
@@ -35,7 +37,10 @@ internal sealed class Balancer(
                 [.. progress.Moves.Select(owned => owned.Move)],
                 progress.MovesLeft,
                 progress.BytesLeft,
-                progress.Revision == policy.Revision ? progress.Waiting : "The controller has not applied the latest settings yet.",
+                DescribeOtherMoves(progress)
+                    ?? (
+                        progress.Revision == policy.Revision ? progress.Waiting : "The controller has not applied the latest settings yet."
+                    ),
                 progress.Unmet
             );
             return new BalanceStatus(
@@ -95,6 +100,15 @@ internal sealed class Balancer(
             events.Changed("Released the assignment of", SubjectKinds.Topic, topic);
             return true;
         });
+
+    private string? DescribeOtherMoves(BalanceProgress progress) =>
+        rows.All.Count(row =>
+            row.Assignment.IsMoving && !progress.Moves.Any(own => (own.TopicId, own.Move.Partition) == (row.TopicId.Value, row.Partition))
+        )
+            is > 0
+                and var count
+            ? $"Partitions that a drain or a reassignment is moving: {count}. Run 'streamcoord cluster reassignments' to see them."
+            : null;
 
     private static async Task<T> GuardAsync<T>(Func<Task<T>> call)
     {

@@ -6,6 +6,7 @@ using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Problems;
 using StreamCoord.Grains.Replicas;
+using StreamCoord.Grains.Storage;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Problems;
 using StreamCoord.Replication;
@@ -70,7 +71,7 @@ internal sealed class StopCheck(
                 }
                 : verdict;
         }
-        catch (DbException failure)
+        catch (Exception failure) when (failure is DbException or DatabaseException)
         {
             return new StopVerdict(
                 [$"No other broker could take over, because the leadership table is unavailable: {failure.Message}"],

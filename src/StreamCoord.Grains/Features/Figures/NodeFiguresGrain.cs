@@ -71,6 +71,7 @@ internal sealed class NodeFiguresGrain(
             {
                 Version = Version,
                 Reported = own,
+                LacksTransactions = transactionTerms.Contains(null),
                 Writers = writers.ByTopic(),
                 Security = security?.Describe(),
                 SharedOptions = OptionProblems.Describe(authorization),

@@ -26,7 +26,11 @@ internal sealed class ClusterProblems(
     private const int RoundsAfterScrape = 30;
 
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2.5);
-    private static readonly ProblemKind Unread = new("groups-unread", SubjectKinds.Cluster, "Their problems and figures are missing here.");
+    private static readonly ProblemKind Unread = new(
+        "coordinator-unread",
+        SubjectKinds.Cluster,
+        "Their problems and figures are missing here."
+    );
     private static readonly ProblemKind Older = new("silo-older", SubjectKinds.Broker, "A silo of an older version reports this.");
 
     // Measures only the topics that groups read, so that it opens no other log.
@@ -69,7 +73,7 @@ internal sealed class ClusterProblems(
             .. snapshot.Nodes.Where(node => node.Key != survey.Self).SelectMany(node => ReportOf(node.Key, node.Value)),
             .. from node in snapshot.Silent
             select Silent.Of(node, $"Broker {node} does not report its figures. It may be down or overloaded.", "cluster status"),
-            .. Unread.OfEach("", [snapshot.AreGroupsIncomplete ? "Some groups have no coordinator that reports." : null], "cluster status"),
+            .. Unread.OfEach("", [DescribeUnread(snapshot)], "cluster status"),
             .. sources.SelectMany(source => source.FindProblems(snapshot)),
         ]);
 
@@ -93,6 +97,11 @@ internal sealed class ClusterProblems(
         _roundsLeft = Math.Max(0, _roundsLeft - 1);
         _surveyed = _roundsLeft > 0 ? await ListAsync() : null;
     }
+
+    private static string? DescribeUnread(ClusterSnapshot snapshot) =>
+        snapshot.AreGroupsIncomplete ? "Some groups have no coordinator that reports."
+        : snapshot.Nodes.Values.Any(node => node.LacksTransactions) ? "Some transactions have no coordinator that reports."
+        : null;
 
     private static IEnumerable<ClusterProblem> ReportOf(NodeId node, NodeHealth health) =>
         health.Reported ?? Older.OfEach(node, [health.DatabaseOutage, .. health.Problems ?? []]);

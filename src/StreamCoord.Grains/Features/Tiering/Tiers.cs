@@ -157,6 +157,10 @@ internal sealed class Tiers(
         var verifier = new TierVerifier(Tier, partition);
         (List<string> problems, int resolved) = ([], 0);
         IReadOnlyList<string> all = await verifier.RunAsync(stop);
+        if (verifier is { Damage.Count: 0, StoreFailure: { } unread })
+        {
+            throw new TierException($"The tier could not be read, so it is not known whether its objects are intact. {unread}");
+        }
         // Without its mount, every object seems lost.
         await (verifier.Damage.Count == 0 ? Task.CompletedTask : folder!.RequireMarkerAsync(await folder.FindAsync()));
         foreach (string problem in all)

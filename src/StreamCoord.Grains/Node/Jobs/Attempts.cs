@@ -38,7 +38,7 @@ internal sealed partial class Attempts(TimeProvider time, ILogger<Attempts> logg
 #pragma warning restore CA1031
         {
             // Orleans puts a whole exception into the message of a rejected call.
-            return failure.Message.Split($"{Environment.NewLine}   at ", 2)[0];
+            return failure.Message.Split([$"{Environment.NewLine}   at ", " See InnerException"], 2, StringSplitOptions.None)[0];
         }
     }
 

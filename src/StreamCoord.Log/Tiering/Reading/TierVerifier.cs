@@ -18,6 +18,9 @@ public sealed class TierVerifier(Tier tier, TierPartition partition)
     /// <summary>For each problem that is a missing or damaged object, an offset in it.</summary>
     public IDictionary<string, long> Damage { get; } = new Dictionary<string, long>();
 
+    /// <summary>The first problem that is a failure of the store, and so says nothing about its object. Null if there is none.</summary>
+    public string? StoreFailure { get; private set; }
+
     /// <summary>If set, only each object's index is read. That finds missing and truncated objects.</summary>
     public bool IsQuick { get; init; }
 
@@ -78,6 +81,7 @@ public sealed class TierVerifier(Tier tier, TierPartition partition)
                     return false;
                 }
                 _problems.Add($"Offsets {entry.From} to {entry.Next - 1}: {problem.Message}");
+                StoreFailure ??= problem.IsDamage ? null : _problems[^1];
                 if (problem.IsDamage)
                 {
                     Damage[_problems[^1]] = entry.Next - 1;
