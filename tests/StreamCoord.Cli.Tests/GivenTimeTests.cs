@@ -1,6 +1,7 @@
 using System.Net;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Undo;
+using StreamCoord.Clocks;
 
 namespace StreamCoord.Cli.Tests;
 
@@ -71,6 +72,10 @@ public sealed class GivenTimeTests(UndoSite fixture) : IClassFixture<UndoSite>
 
         Assert.Equal($"{_topic}:0:{offset}\n", await Site.RunAsync($"topics offsets {_topic} --time {time}"));
     }
+
+    [Fact]
+    public void TheZonesName_MayFollowATime() =>
+        Assert.Equal(new DateTimeOffset(2026, 2, 4, 14, 5, 0, TimeSpan.Zero), GivenTimes.Parse("2026-02-04 14:05 UTC"));
 
     [Theory]
     [InlineData("/v1/topics/{0}/partitions/0/offset?at=1769860800")]

@@ -17,7 +17,12 @@ internal static partial class GivenTimes
     public static DateTimeOffset? Parse(string? text) =>
         text is not null
         && Unambiguous.IsMatch(text)
-        && DateTimeOffset.TryParse(text, CultureInfo.InvariantCulture, DateTimeStyles.AssumeUniversal, out DateTimeOffset time)
+        && DateTimeOffset.TryParse(
+            text.Replace(" UTC", "Z", StringComparison.Ordinal),
+            CultureInfo.InvariantCulture,
+            DateTimeStyles.AssumeUniversal,
+            out DateTimeOffset time
+        )
             ? time
             : null;
 

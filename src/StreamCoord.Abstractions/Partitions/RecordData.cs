@@ -41,6 +41,7 @@ public sealed class RecordData : IDisposable
     public static RecordData Empty { get; } = new(Memory<byte>.Empty);
 
     /// <summary>The batches.</summary>
+    [field: NonSerialized]
     public Memory<byte> Bytes { get; private set; }
 
     /// <summary>For the serializer, which reads it each time that Orleans writes the message to a connection.</summary>
