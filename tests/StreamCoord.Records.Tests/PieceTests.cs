@@ -31,6 +31,32 @@ public sealed class PieceTests
                 iter: 8
             );
 
+    [Theory]
+    [InlineData(23, 23)]
+    [InlineData(25, 25)]
+    [InlineData(20, 27)]
+    public void Large_zstd_frames_are_read_with_any_window(int firstLog, int secondLog)
+    {
+        byte[] plain = Mix([Encoding.UTF8.GetBytes("some words"), [0]], new Random(1));
+        int half = plain.Length / 2;
+
+        byte[] frames = [.. Stream(plain[..half], firstLog), .. Stream(plain[half..], secondLog)];
+
+        Assert.True(plain.AsSpan().SequenceEqual(TakeInPieces(CompressionCodec.Zstd, frames).Taken));
+
+        // Like Java's producer, it does not say how large the frame will be, and so cannot shrink its window.
+        static byte[] Stream(byte[] part, int windowLog)
+        {
+            using var frame = new MemoryStream();
+            using (var writer = new ZstdSharp.CompressionStream(frame))
+            {
+                writer.SetParameter(ZstdSharp.Unsafe.ZSTD_cParameter.ZSTD_c_windowLog, windowLog);
+                writer.Write(part);
+            }
+            return frame.ToArray();
+        }
+    }
+
     [Fact]
     public void A_large_snappy_block_with_damage_never_throws_and_keeps_the_limit()
     {

@@ -16,14 +16,21 @@ internal static class JavaFraming
     private const ulong ZstdWindowBytesMax = 128 * 1024 * 1024;
 
     /// <summary>Returns what the client cannot read, or null.</summary>
-    public static string? FindObstacle(CompressionCodec codec, ReadOnlySpan<byte> compressed)
+    public static string? FindObstacle(CompressionCodec codec, ReadOnlySpan<byte> compressed) =>
+        FindObstacle(codec, compressed, ZstdWindowBytesMax);
+
+    /// <summary>Whether these are whole Zstandard frames, none of which needs a larger window.</summary>
+    public static bool FitsZstdWindow(ReadOnlySpan<byte> frames, ulong windowBytes) =>
+        FindObstacle(CompressionCodec.Zstd, frames, windowBytes) is null;
+
+    private static string? FindObstacle(CompressionCodec codec, ReadOnlySpan<byte> compressed, ulong windowBytesMax)
     {
         try
         {
             return codec switch
             {
                 CompressionCodec.Lz4 => OfLz4(compressed),
-                CompressionCodec.Zstd => OfZstd(compressed),
+                CompressionCodec.Zstd => OfZstd(compressed, windowBytesMax),
                 _ => null,
             };
         }
@@ -58,7 +65,7 @@ internal static class JavaFraming
         return frame[((flags & 0x04) != 0 ? 8 : 4)..].IsEmpty ? null : "more bytes after its first LZ4 frame";
     }
 
-    private static string? OfZstd(ReadOnlySpan<byte> frames)
+    private static string? OfZstd(ReadOnlySpan<byte> frames, ulong windowBytesMax)
     {
         while (!frames.IsEmpty)
         {
@@ -72,9 +79,9 @@ internal static class JavaFraming
             {
                 return "bytes that are not a Zstandard frame";
             }
-            if (TakeZstdFrame(ref frames) > ZstdWindowBytesMax)
+            if (TakeZstdFrame(ref frames) > windowBytesMax)
             {
-                return "Zstandard with a window of more than 128 MiB";
+                return $"Zstandard with a window of more than {windowBytesMax >> 20} MiB";
             }
         }
         return null;

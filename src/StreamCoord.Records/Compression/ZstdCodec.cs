@@ -1,6 +1,5 @@
 using System.Buffers;
 using ZstdSharp;
-using ZstdSharp.Unsafe;
 
 namespace StreamCoord.Records.Compression;
 
@@ -17,7 +16,7 @@ internal static class ZstdCodec
     private const int PiecesFromBytes = 1024 * 1024;
 
     /// <summary>8 MiB: the window size that all decoders should support, and enough for levels up to 19.</summary>
-    private const int WindowLogMax = 23;
+    private const int WindowBytesMax = 8 * 1024 * 1024;
 
     private const int PieceBytes = 128 * 1024;
 
@@ -38,8 +37,13 @@ internal static class ZstdCodec
 
     public static void Decompress(ReadOnlySpan<byte> input, BoundedOutput output)
     {
-        if (output.IsTakenInPieces && Decompressor.GetDecompressedSize(input) > PiecesFromBytes && TryDecompressInPieces(input, output))
+        if (
+            output.IsTakenInPieces
+            && Decompressor.GetDecompressedSize(input) > PiecesFromBytes
+            && JavaFraming.FitsZstdWindow(input, WindowBytesMax)
+        )
         {
+            DecompressInPieces(input, output);
             return;
         }
         Decompressor decompressor = _decompressor ??= new Decompressor();
@@ -57,32 +61,18 @@ internal static class ZstdCodec
         output.Advance(written);
     }
 
-    /// <summary>Returns false, without writing anything, if the frame needs a larger window.</summary>
-    private static bool TryDecompressInPieces(ReadOnlySpan<byte> input, BoundedOutput output)
+    private static void DecompressInPieces(ReadOnlySpan<byte> input, BoundedOutput output)
     {
         // Do not use the thread-static decompressor: it would retain the window memory.
         using var decompressor = new Decompressor();
-        decompressor.SetParameter(ZSTD_dParameter.ZSTD_d_windowLogMax, WindowLogMax);
-        bool hasBegun = false;
         while (true)
         {
-            OperationStatus status;
-            int consumed,
-                written;
-            try
-            {
-                status = decompressor.UnwrapStream(input, output.GetSpan(PieceBytes), out consumed, out written);
-            }
-            catch (ZstdException exception) when (!hasBegun && exception.Code == ZSTD_ErrorCode.ZSTD_error_frameParameter_windowTooLarge)
-            {
-                return false;
-            }
-            hasBegun |= written > 0;
+            OperationStatus status = decompressor.UnwrapStream(input, output.GetSpan(PieceBytes), out int consumed, out int written);
             input = input[consumed..];
             output.Advance(written);
             if (status == OperationStatus.Done && input.IsEmpty)
             {
-                return true;
+                return;
             }
             if (status == OperationStatus.InvalidData || (consumed == 0 && written == 0))
             {
