@@ -1,7 +1,6 @@
 using System.Net;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Undo;
-using StreamCoord.Clocks;
 
 namespace StreamCoord.Cli.Tests;
 
@@ -25,6 +24,15 @@ public sealed class GivenTimeTests(UndoSite fixture) : IClassFixture<UndoSite>
 
         Assert.Equal((ExitCodes.Usage, true), (refusal.Code, refusal.Error.Contains("begins with its year")));
         Assert.Equal("0:a", await Site.ReadAsync(_topic));
+    }
+
+    [Fact]
+    public async Task ATimeInTheFuture_IsPointedOut()
+    {
+        await Site.RunAsync($"produce {_topic}", "a\n");
+
+        Assert.Contains("in the future", await Site.RefusalOfAsync($"topics delete-records {_topic} --before 2099-02-04"));
+        Assert.DoesNotContain("in the future", await Site.RefusalOfAsync($"topics delete-records {_topic} --before 2020-02-04"));
     }
 
     [Fact]
@@ -61,6 +69,7 @@ public sealed class GivenTimeTests(UndoSite fixture) : IClassFixture<UndoSite>
     [Theory]
     [InlineData("2099-01-31", 1)]
     [InlineData("2099/1/31", 1)]
+    [InlineData("2099-01-31T12:00UTC", 1)]
     [InlineData("31-Jan-2099", 1)]
     [InlineData("@4102444800", 1)]
     [InlineData("s@4102444800000", 1)]
@@ -72,10 +81,6 @@ public sealed class GivenTimeTests(UndoSite fixture) : IClassFixture<UndoSite>
 
         Assert.Equal($"{_topic}:0:{offset}\n", await Site.RunAsync($"topics offsets {_topic} --time {time}"));
     }
-
-    [Fact]
-    public void TheZonesName_MayFollowATime() =>
-        Assert.Equal(new DateTimeOffset(2026, 2, 4, 14, 5, 0, TimeSpan.Zero), GivenTimes.Parse("2026-02-04 14:05 UTC"));
 
     [Theory]
     [InlineData("/v1/topics/{0}/partitions/0/offset?at=1769860800")]

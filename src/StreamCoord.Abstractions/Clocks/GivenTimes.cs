@@ -18,7 +18,7 @@ internal static partial class GivenTimes
         text is not null
         && Unambiguous.IsMatch(text)
         && DateTimeOffset.TryParse(
-            text.Replace(" UTC", "Z", StringComparison.Ordinal),
+            text.Replace("UTC", "Z", StringComparison.Ordinal),
             CultureInfo.InvariantCulture,
             DateTimeStyles.AssumeUniversal,
             out DateTimeOffset time

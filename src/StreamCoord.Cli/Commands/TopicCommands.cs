@@ -240,7 +240,7 @@ internal static class TopicCommands
                 string.Join(
                     call.Out.NewLine,
                     [
-                        $"This permanently deletes the records before {before}, read or not.",
+                        $"This permanently deletes the records before {before}, read or not.{(IsInFuture(call, time) ? " That time is in the future." : "")}",
                         .. readers.Select(reader => ForeignText.OneLine($"The topic is read by {reader.Description}.")),
                     ]
                 )
@@ -256,6 +256,10 @@ internal static class TopicCommands
         );
         return ExitCodes.Done;
     }
+
+    private static bool IsInFuture(Invocation call, string? time) =>
+        long.TryParse(time, CultureInfo.InvariantCulture, out long timeMs)
+        && timeMs > call.Terminal.Time.GetUtcNow().ToUnixTimeMilliseconds();
 
     private static async Task<int> ShowOffsetsAsync(Invocation call)
     {
