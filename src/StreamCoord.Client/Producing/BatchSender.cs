@@ -320,10 +320,10 @@ internal sealed class BatchSender(TopicPartition partition, TopicId topicId, Sen
     }
 
     // Other retriable errors may come from a silo that forwarded the batch and got no response, or from a leader that wrote it.
+    // Missing replicas return by themselves, so a repeated call could be written after that refusal.
     private static bool IsNothingWritten(ErrorCode error) =>
         error
-            is ErrorCode.NotEnoughReplicas
-                or ErrorCode.ConcurrentTransactions
+            is ErrorCode.ConcurrentTransactions
                 or ErrorCode.CoordinatorLoadInProgress
                 or ErrorCode.CoordinatorNotAvailable
                 or ErrorCode.NotCoordinator;
