@@ -13,6 +13,13 @@ internal sealed class LogHealth(TimeProvider time)
 
     private volatile bool _hasLostRecords;
 
+    /// <summary>Why the last attempt to open the log has failed, or null.</summary>
+    public string? OpenFailure
+    {
+        get => Volatile.Read(ref field);
+        set => Volatile.Write(ref field, value);
+    }
+
     public bool HasLostRecords => _hasLostRecords;
 
     /// <summary>The first offset that is known to be corrupt or missing, or null.</summary>

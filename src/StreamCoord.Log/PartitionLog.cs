@@ -238,6 +238,9 @@ public sealed partial class PartitionLog
     /// <summary>True from <see cref="NoteLost"/> until the process ends.</summary>
     public bool HasLostRecords => Health.HasLostRecords;
 
+    /// <inheritdoc cref="LogHealth.OpenFailure"/>
+    public string? OpenFailure => Health.OpenFailure;
+
     /// <summary>True if the last write failed because the disk is full or faulty.</summary>
     public bool IsDiskFailing => SinceDiskFailure is not null;
 
@@ -881,7 +884,15 @@ public sealed partial class PartitionLog
             if (_open is null)
             {
                 using DiskWork.Scope scope = DiskWork.As(Demand.Recovery.Class);
-                return OpenAt(_cutTo);
+                try
+                {
+                    return OpenAt(_cutTo);
+                }
+                catch (IOException failure)
+                {
+                    Health.OpenFailure = failure.Message;
+                    throw;
+                }
             }
             return _open;
         }
@@ -1217,7 +1228,7 @@ public sealed partial class PartitionLog
             isFirst: end is null && !_recovered,
             flushed: end is null ? FlushedOffset : Offset.Zero
         );
-        (_cutTo, _areNamesInDoubt) = (null, false);
+        (_cutTo, _areNamesInDoubt, Health.OpenFailure) = (null, false, null);
         if (end is not null)
         {
             // Truncation removed the entire batch that contained the offset.

@@ -118,6 +118,7 @@ internal static class ClusterCommands
                 or "tree-unavailable"
                 or "disk-refuses-writes"
                 or "replica-waits"
+                or "log-unreadable"
                 or "topic-offline"
                 or "topic-under-min-isr";
 

@@ -60,12 +60,7 @@ internal abstract class CoordinatorPartitions<TTerm>(
             {
                 led.Add(partition);
                 // The row can name this node although its disk was replaced, or another has taken over. Its empty log then proves nothing.
-                // Opening a log on a stalled disk would never end.
-                if (
-                    replica.Log is { IsDiskStalled: true, KnownSizeBytes: null }
-                    || await replica.HasRecordsAsync()
-                    || (replica.Row.LeaderNode is not null && replica.FindTerm()?.HoldsLease != true)
-                )
+                if (await MayHaveRecordsAsync(replica) || (replica.Row.LeaderNode is not null && replica.FindTerm()?.HoldsLease != true))
                 {
                     used.Add(all[partition]);
                 }
@@ -77,6 +72,19 @@ internal abstract class CoordinatorPartitions<TTerm>(
     /// <inheritdoc/>
     public void Participate(ISiloLifecycle lifecycle) =>
         lifecycle.Subscribe(topicName, StartupStage.Leadership, _ => Task.CompletedTask, _ => StopAsync());
+
+    // Opening a log on a stalled disk would never end. If it fails, loading the coordinator says why.
+    private static async ValueTask<bool> MayHaveRecordsAsync(PartitionReplica replica)
+    {
+        try
+        {
+            return replica.Log is { IsDiskStalled: true, KnownSizeBytes: null } || await replica.HasRecordsAsync();
+        }
+        catch (IOException)
+        {
+            return true;
+        }
+    }
 
     /// <summary>Builds a term by reading the log up to an offset. It writes nothing.</summary>
     public abstract Task<TTerm> LoadAsync(CoordinatorLog log, Offset end);

@@ -35,6 +35,7 @@ internal static class ReplicaHosting
         ReadyPlacementResolver.Register(services);
         silo.AddGrainService<ReplicaService>();
         PooledPushCodec.Register(services);
+        services.AddReportingParticipant<UnopenedLogs>();
         if (store.IsShared)
         {
             services.AddParticipant<ReplicaProblems>();
