@@ -11,8 +11,8 @@ public sealed class EchoSimulationTests
         "IZNodeClientGrain.Join IZNodeClientGrain.OpenSession IZNodeClientGrain.ResumeSession IZNodeClientGrain.Request "
         + "IPartitionGrain.Append IPartitionGrain.DeleteRecords ITopicGrain.Create ITopicGrain.SetPartitionCount ITopicGrain.AlterConfigs "
         + "ITopicGrain.Delete ITransactionGrain.InitProducer ITransactionGrain.End IConsumerGroupGrain.ConsumerHeartbeat "
-        + "IConsumerGroupGrain.CommitOffsets IConsumerGroupGrain.Delete IShareGroupGrain.Heartbeat IQueueGrain.Take IQueueGrain.Acknowledge "
-        + "IGroupConfigGrain.Alter IDeadLetterGrain.Redrive IDeadLetterGrain.Purge"
+        + "IConsumerGroupGrain.CommitOffsets IConsumerGroupGrain.Delete IShareGroupGrain.Heartbeat IQueueGrain.Take "
+        + "IQueueGrain.Acknowledge IGroupConfigGrain.Alter IDeadLetterGrain.Redrive IDeadLetterGrain.Purge"
     ).Split(' ');
 
     [Fact, RunsIn(TestTier.Soak)]

@@ -240,7 +240,8 @@ internal static class TopicCommands
                 string.Join(
                     call.Out.NewLine,
                     [
-                        $"This permanently deletes the records before {before}, read or not.{(IsInFuture(call, time) ? " That time is in the future." : "")}",
+                        $"This permanently deletes the records before {before}, read or not."
+                            + (IsInFuture(call, time) ? " That time is in the future." : ""),
                         .. readers.Select(reader => ForeignText.OneLine($"The topic is read by {reader.Description}.")),
                     ]
                 )
