@@ -27,12 +27,6 @@ public interface ILeadershipTable
     /// </summary>
     async Task<LeadershipChanges> ReadChangesAsync(string? cursor) => new(await ReadAllAsync(), isWhole: true, cursor: null);
 
-    /// <summary>
-    /// Returns a value that differs whenever the rows do, and is much cheaper to read than they are. Null if the table has none.
-    /// </summary>
-    [Obsolete("No table has one. Use ReadChangesAsync.")]
-    Task<string?> ReadFingerprintAsync() => Task.FromResult<string?>(null);
-
     /// <summary>Reads a topic's rows in partition order; empty if it has none.</summary>
     Task<IReadOnlyList<LeadershipRow>> ReadAsync(TopicId topicId);
 

@@ -18,18 +18,8 @@ public sealed record LeadershipRow(
     InSyncSet InSync
 )
 {
-    private const string AssumesDefault = "This assumes the default of Topics:InternalReplicationFactor. Use InSync.";
-
     /// <summary>All assigned nodes, including those being added, preferred leader first.</summary>
     public IReadOnlyList<NodeId> Replicas => Assignment.Replicas;
-
-    /// <summary>The number of replicas, from the start of the list, that may be in sync and lead. The rest are learners.</summary>
-    [Obsolete(AssumesDefault)]
-    public int InSyncMax => ReplicaRoles.Default.InSyncMaxOf(this);
-
-    /// <summary>True if the node is an assigned replica and not a learner.</summary>
-    [Obsolete(AssumesDefault)]
-    public bool IsToLead(NodeId node) => ReplicaRoles.Default.IsToLead(this, node);
 
     /// <summary>True if the partition has exactly one replica, which is in sync.</summary>
     public bool HasOneCopy =>
