@@ -45,7 +45,7 @@ internal static class TableCreation
     private static async Task RegisterAsync(ApiClient api, TableProposal proposal, string schema, CancellationToken stop)
     {
         var subject = new SchemaSubject(api, proposal.Subject, stop);
-        // An older silo compares it with the last inferred version, and calls a new property incompatible.
+        // After a team's own schema, the registry compares it with the last inferred version, and calls a new property incompatible.
         bool liftsCheck =
             proposal.HasSubject
             && await subject.CheckAsync("JSON", schema, []) is [_, ..]

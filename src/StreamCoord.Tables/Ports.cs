@@ -71,8 +71,8 @@ internal sealed record TableContext(string TopicName, ITableTopic Topic, ITableL
     /// <summary>Runs encoding and decoding, which take too long for the thread pool.</summary>
     public required Func<Action, Task> Compute { get; init; }
 
-    /// <summary>Returns the newest layout that all silos can write, and keeps older silos out from then on.</summary>
-    public required Func<Task<TableLayout>> ChooseLayout { get; init; }
+    /// <summary>The layout of a table that is created. An existing table keeps its own.</summary>
+    public TableLayout NewLayout { get; init; } = TableLayout.Second;
 
     public bool IsUpsert { get; init; }
 

@@ -30,7 +30,7 @@ public sealed partial class FeatureTests
             .SelectMany(line => pattern.Matches(line.Text))
             .Select(match => match.Groups["name"].Value);
 
-    [GeneratedRegex(@": IFeature\b|\.Add(Singleton|Transient|\w*Participant)\b|\bstatic (readonly )?Capability ")]
+    [GeneratedRegex(@": IFeature\b|\.Add(Singleton|Transient|\w*Participant)\b")]
     private static partial Regex Declaration();
 
     [GeneratedRegex(@"^internal [a-z ]+ (?<name>[A-Z]\w*)")]

@@ -3,7 +3,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Backups;
 
 /// <summary>
-/// The value of <c>streamcoord.mirror</c> while a topic is restored from a backup. Every silo, also an older one, then keeps clients and
+/// The value of <c>streamcoord.mirror</c> while a topic is restored from a backup. Every silo then keeps clients and
 /// retention away from the topic. Pure.
 /// </summary>
 internal static class RestoreMark

@@ -6,11 +6,11 @@ namespace StreamCoord.Brokers;
 public interface ILogLevels
 {
     /// <summary>Returns a silo's loggers by name.</summary>
-    /// <exception cref="IOException">The silo is down, or too old.</exception>
+    /// <exception cref="IOException">The silo is down.</exception>
     Task<IReadOnlyList<LoggerLevel>> DescribeAsync(NodeId broker);
 
     /// <summary>Applies all changes, or none. A change without a value restores the configured level.</summary>
-    /// <exception cref="IOException">The silo is down, or too old.</exception>
+    /// <exception cref="IOException">The silo is down.</exception>
     Task<ConfigReply> AlterAsync(NodeId broker, IReadOnlyList<ConfigChange> changes, bool validateOnly);
 }
 

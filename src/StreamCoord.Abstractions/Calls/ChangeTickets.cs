@@ -6,8 +6,8 @@ namespace StreamCoord;
 /// The receiver holds the tickets, and revokes those of a name when its target changes. Thread-safe.
 /// </summary>
 /// <remarks>
-/// Both calls use the method of the change, so they need the same rights. The ticket travels in the request context. An older silo carries
-/// out the first call, and passes the context on to the calls that it makes. That is why each kind of target has a key of its own.
+/// Both calls use the method of the change, so they need the same rights. The ticket travels in the request context. Orleans passes that
+/// on to the calls that a grain makes, so each kind of target has a key of its own.
 /// </remarks>
 /// <param name="kind">The kind of the targets.</param>
 internal sealed class ChangeTickets(string kind)

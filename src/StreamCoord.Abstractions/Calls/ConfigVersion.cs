@@ -16,7 +16,7 @@ internal static class ConfigVersion
         present.Count == changed.Count && !changed.Except(present).Any();
 
     /// <param name="alter">The call. Its argument is true if it must only validate.</param>
-    /// <param name="read">Returns a response's error, and the version that a validation has found. An older silo reports zero.</param>
+    /// <param name="read">Returns a response's error, and the version that a validation has found.</param>
     /// <param name="ask">Makes each call, and may retry it. By default, a call is made once.</param>
     /// <exception cref="OperationRefusedException">See <see cref="ChangeTickets.RequireFirstAttempt"/>.</exception>
     public static async Task<T> AlterAsync<T>(

@@ -27,10 +27,7 @@ public sealed record RecordedEvent(string Kind, string Name, string Text)
     /// <summary>The id that this topic had, so that offsets are never put back into another topic of its name.</summary>
     public Guid? TopicId { get; init; }
 
-    /// <summary>By partition, two leader epochs of each previous offset: the one it named, and the one it was stored in, or -1.</summary>
-    public IReadOnlyDictionary<int, IReadOnlyList<int>>? Epochs { get; init; }
-
-    /// <summary>True if the group's coordinator has saved the previous offsets itself, so that an undo ignores this event.</summary>
+    /// <summary>True for a change of offsets. Without it, the previous release would offer to undo the change twice.</summary>
     public bool? IsSaved { get; init; }
 
     /// <summary>The znode transactions, as pairs of numbers: the distance from the end of the previous run, and the run's length.</summary>

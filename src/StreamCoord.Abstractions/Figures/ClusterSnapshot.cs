@@ -15,7 +15,7 @@ public sealed record ClusterSnapshot(
     public ILookup<string, CommittedLag> LagsByTopic { get; } =
         Groups.Values.SelectMany(group => group.Lags).ToLookup(lag => lag.Partition.Topic);
 
-    /// <summary>The nodes that are alive, but did not respond or are too old to.</summary>
+    /// <summary>The nodes that are alive, but did not respond.</summary>
     public IReadOnlyList<NodeId> Silent { get; init; } = [];
 
     /// <summary>True while a coordinator is unavailable, so that some groups and queues may be missing.</summary>

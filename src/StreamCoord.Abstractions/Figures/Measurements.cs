@@ -26,40 +26,36 @@ public sealed record LogFigures(
     [property: Id(4)] long SizeBytes
 );
 
-/// <summary>A node's disk space, its database outage if any, and the open transactions that it coordinates.</summary>
+/// <summary>A node's disk space, and the open transactions that it coordinates.</summary>
+/// <remarks>The previous release sends members with the ids 2 and 4, so they cannot be used again yet.</remarks>
 [GenerateSerializer, Immutable, Alias("StreamCoord.NodeHealth")]
 public sealed record NodeHealth(
     [property: Id(0)] long? DiskFreeBytes,
     [property: Id(1)] long? DiskTotalBytes,
-    [property: Id(2)] string? DatabaseOutage,
     [property: Id(3)] IReadOnlyList<TransactionAge> Transactions
 )
 {
-    /// <summary>The messages of <see cref="Reported"/> about silos and storage, for older silos that do not know that member.</summary>
-    [Id(4)]
-    public IReadOnlyList<string>? Problems { get; init; }
-
-    /// <summary>The version of StreamCoord that the node runs. Null from older silos.</summary>
+    /// <summary>The version of StreamCoord that the node runs.</summary>
     [Id(5)]
     public string? Version { get; init; }
 
-    /// <summary>The problems that the node knows by itself. Null from older silos.</summary>
+    /// <summary>The problems that the node knows by itself.</summary>
     [Id(6)]
-    public IReadOnlyList<ClusterProblem>? Reported { get; init; }
+    public IReadOnlyList<ClusterProblem> Reported { get; init; } = [];
 
-    /// <summary>The tasks of stream processors whose transactions the node coordinates. Null from older silos.</summary>
+    /// <summary>The tasks of stream processors whose transactions the node coordinates.</summary>
     [Id(7)]
     public IReadOnlyList<ProcessorTask>? Tasks { get; init; }
 
-    /// <summary>The node's values of the options that all silos must share, by key. Null from older silos.</summary>
+    /// <summary>The node's values of the options that all silos must share, by key.</summary>
     [Id(8)]
     public IReadOnlyDictionary<string, string>? SharedOptions { get; init; }
 
-    /// <summary>What is open on the node. Null from older silos.</summary>
+    /// <summary>What is open on the node.</summary>
     [Id(9)]
     public SiloSecurity? Security { get; init; }
 
-    /// <summary>The clients whose records the node has appended in the last hour, by topic. Null from older silos.</summary>
+    /// <summary>The clients whose records the node has appended in the last hour, by topic.</summary>
     [Id(10)]
     public IReadOnlyDictionary<TopicId, string[]>? Writers { get; init; }
 

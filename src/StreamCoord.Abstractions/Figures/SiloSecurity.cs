@@ -28,7 +28,7 @@ public sealed record PortAccess(
     [property: Id(5)] string? Remedy
 )
 {
-    /// <summary>The name of a Kafka listener. Null from an older silo.</summary>
+    /// <summary>The name of a Kafka listener. Null for other listeners.</summary>
     [Id(6)]
     internal string? Listener { get; init; }
 }

@@ -4,7 +4,7 @@ namespace StreamCoord.Groups;
 /// Keeps a consumer's commits of offsets in order. An attempt that got no response could otherwise arrive after the next commit, and move
 /// the offsets back. The consumer registers as a sender, and numbers its attempts. Each term of a coordinator has one. Thread-safe.
 /// </summary>
-/// <remarks>Both travel in the request context. An older silo ignores them, and takes a registration for a commit.</remarks>
+/// <remarks>Both travel in the request context.</remarks>
 internal sealed class CommitOrder
 {
     /// <summary>The number of the call that registers a sender. Each such call needs a new id, so that a late one revives none.</summary>

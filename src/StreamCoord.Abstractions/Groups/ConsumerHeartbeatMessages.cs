@@ -65,7 +65,7 @@ public sealed record ConsumerHeartbeatRequest
     [Id(12)]
     internal HandlerReport? Report { get; init; }
 
-    /// <summary>Set by the silo that has authorized the request; null if no ACLs apply, and from an older silo.</summary>
+    /// <summary>Set by the silo that has authorized the request; null if no ACLs apply, and from the previous release.</summary>
     [Id(13)]
     internal Subscriber? Subscriber { get; init; }
 }
@@ -98,11 +98,11 @@ public sealed record ConsumerHeartbeatReply
     [Id(5)]
     public IReadOnlyList<TopicPartitions>? Assignment { get; init; }
 
-    /// <summary>How long a consumer stays a member without another heartbeat, in milliseconds; 0 from an older silo.</summary>
+    /// <summary>How long a consumer stays a member without another heartbeat, in milliseconds.</summary>
     [Id(6)]
     public int SessionTimeoutMs { get; init; }
 
-    /// <summary>Null for a request without a report, and from an older silo.</summary>
+    /// <summary>Null for a request without a report.</summary>
     [Id(7)]
     internal HandlerOrders? Orders { get; init; }
 

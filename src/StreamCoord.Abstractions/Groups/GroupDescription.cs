@@ -69,7 +69,7 @@ public sealed record ListGroupsReply(
     [property: Id(2)] IReadOnlyList<GroupListing> Groups
 )
 {
-    /// <summary>The coordinator partitions that one silo's list covers. Null in other lists, and from older silos.</summary>
+    /// <summary>The coordinator partitions that one silo's list covers. Null in other lists.</summary>
     [Id(3)]
     public IReadOnlyList<int>? Partitions { get; init; }
 }

@@ -26,7 +26,7 @@ public sealed record GroupConfigReply(
     [property: Id(2)] IReadOnlyDictionary<string, string> Configs
 )
 {
-    /// <summary>The version of the configuration that changes were validated against. Zero in other replies and from older silos.</summary>
+    /// <summary>The version of the configuration that changes were validated against. Zero in other replies.</summary>
     [Id(3)]
     internal Zxid ConfigZxid { get; init; }
 

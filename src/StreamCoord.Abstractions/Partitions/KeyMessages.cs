@@ -49,7 +49,7 @@ public sealed record KeyQuery([property: Id(0)] ReadOnlyMemory<byte> Key)
 [GenerateSerializer, Immutable, Alias("StreamCoord.KeyResult")]
 public sealed record KeyResult([property: Id(0)] ReadOnlyMemory<byte> Batches, [property: Id(1)] Offset? Resume)
 {
-    /// <summary>The topic that was read; null from an older silo.</summary>
+    /// <summary>The topic that was read.</summary>
     [Id(2)]
     public TopicId? TopicId { get; init; }
 }

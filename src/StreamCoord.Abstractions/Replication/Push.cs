@@ -54,19 +54,18 @@ public sealed record Push
     public ReplicaId? IdleLeader { get; init; }
 
     /// <summary>
-    /// The leader's log end offset. A restarted replica that reaches it has everything that it acknowledged before the restart. Older
-    /// silos send 0.
+    /// The leader's log end offset. A restarted replica that reaches it has everything that it acknowledged before the restart.
     /// </summary>
     [Id(10)]
     public Offset EndOffset { get; init; }
 
     /// <summary>
-    /// The replica is known to have had all records below this offset, so a shorter log has lost some. Older silos send 0.
+    /// The replica is known to have had all records below this offset, so a shorter log has lost some.
     /// </summary>
     [Id(11)]
     public Offset ExpectedOffset { get; init; }
 
-    /// <summary>The tier has the records below this offset, so the replica may delete them from its disk. Older silos send 0.</summary>
+    /// <summary>The tier has the records below this offset, so the replica may delete them from its disk.</summary>
     [Id(12)]
     public Offset TieredEnd { get; init; }
 

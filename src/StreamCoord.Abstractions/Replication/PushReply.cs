@@ -25,7 +25,7 @@ public sealed record PushReply(
     [property: Id(8)] LeaderEpoch ResumeEpoch
 )
 {
-    /// <summary>The shared lease that the replica has joined, or null. Older silos never join one, and keep getting heartbeats.</summary>
+    /// <summary>The shared lease that the replica has joined, or null.</summary>
     [Id(9)]
     public Guid? Grant { get; init; }
 

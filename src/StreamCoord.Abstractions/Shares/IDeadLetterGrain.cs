@@ -35,7 +35,7 @@ public sealed record LetterTopicReply(
     /// <summary>Creates an error response.</summary>
     public static LetterTopicReply Refused(ErrorCode error, string message) => new(error, message, []);
 
-    /// <summary>The topic that the offsets of the letters belong to. Null from an older silo.</summary>
+    /// <summary>The topic that the offsets of the letters belong to.</summary>
     [Id(3)]
     internal TopicId? TopicId { get; init; }
 }

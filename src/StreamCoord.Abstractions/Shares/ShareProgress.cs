@@ -84,7 +84,7 @@ public sealed record ShareProgressReply(
     [property: Id(2)] IReadOnlyList<ShareProgress> Partitions
 )
 {
-    /// <summary>The deleted topics that the queue reads from their start once they exist again. Null from an older silo.</summary>
+    /// <summary>The deleted topics that the queue reads from their start once they exist again.</summary>
     [Id(3)]
     public IReadOnlyList<string>? AwaitedTopics { get; init; }
 

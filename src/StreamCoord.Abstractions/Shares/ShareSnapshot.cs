@@ -1,8 +1,8 @@
 namespace StreamCoord.Shares;
 
 /// <summary>
-/// The stored summary of a share partition. Every offset below End is finished, unless a page lists it. An older silo leaves the properties
-/// in the body at zero.
+/// The stored summary of a share partition. Every offset below End is finished, unless a page lists it. In data of early releases, the
+/// properties in the body are zero.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ShareHead")]
 public sealed record ShareHead(

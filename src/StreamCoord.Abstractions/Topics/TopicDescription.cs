@@ -60,17 +60,16 @@ public sealed record TopicReply(
 )
 {
     /// <summary>
-    /// The topic's configurations together with the broker defaults that it inherits. Set when a topic is described; null in other replies
-    /// and from older silos.
+    /// The topic's configurations together with the broker defaults that it inherits. Set when a topic is described; null in other replies.
     /// </summary>
     [Id(3)]
     public IReadOnlyDictionary<string, string>? EffectiveConfigs { get; init; }
 
-    /// <summary>The version of the configuration that changes were validated against. Zero in other replies and from older silos.</summary>
+    /// <summary>The version of the configuration that changes were validated against. Zero in other replies.</summary>
     [Id(4)]
     internal Zxid ConfigZxid { get; init; }
 
-    /// <summary>When a described topic was created, or returned by an undo. Zero in other replies and from older silos.</summary>
+    /// <summary>When a described topic was created, or returned by an undo. Zero in other replies.</summary>
     [Id(5)]
     internal Zxid CreatedZxid { get; init; }
 

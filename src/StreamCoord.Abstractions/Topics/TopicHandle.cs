@@ -6,14 +6,14 @@ namespace StreamCoord.Topics;
 /// Changes one topic, and never the next one of its name. Grains are keyed by names, and a call that got no response can arrive much
 /// later. So each call carries the topic's id, and the grain refuses another one with <see cref="ErrorCode.UnknownTopicOrPartition"/>.
 /// </summary>
-/// <remarks>The id travels in the request context, which an older silo ignores. It would fail a call of a new method.</remarks>
+/// <remarks>The id travels in the request context.</remarks>
 /// <param name="grains">The grain factory.</param>
 /// <param name="name">The topic's name.</param>
 /// <param name="id">Its id. The default means that no topic has this name yet.</param>
 #pragma warning disable RS0030 // The one place for these calls.
 internal sealed class TopicHandle(IGrainFactory grains, string name, TopicId id)
 {
-    // Older silos check this key for deletions.
+    // Released clients send this key, for every kind of change.
     private const string IdKey = "streamcoord.deleted-topic";
     private const string CreatedKey = "streamcoord.topic-created";
 

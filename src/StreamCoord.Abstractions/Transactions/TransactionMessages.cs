@@ -131,7 +131,7 @@ public sealed record ListTransactionsReply(
     [property: Id(2)] IReadOnlyList<TransactionDescription> Transactions
 )
 {
-    /// <summary>The coordinator partitions that one silo's list covers. Null in other lists, and from older silos.</summary>
+    /// <summary>The coordinator partitions that one silo's list covers. Null in other lists.</summary>
     [Id(3)]
     public IReadOnlyList<int>? Partitions { get; init; }
 }

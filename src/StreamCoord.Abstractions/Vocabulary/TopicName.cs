@@ -10,10 +10,6 @@ public static class TopicName
     /// <summary>The longest legal name, in characters.</summary>
     public const int LengthMax = 249;
 
-    /// <summary>The prefix of internal topic names. Other topics can also use it.</summary>
-    [Obsolete("Client topics can also have this prefix. Use IsInternal.")]
-    public const string InternalPrefix = "__";
-
     /// <summary>Kafka's cluster metadata topic.</summary>
     private const string ClusterMetadata = "__cluster_metadata";
 

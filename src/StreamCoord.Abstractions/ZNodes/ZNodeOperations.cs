@@ -110,7 +110,7 @@ public sealed record CheckOperation([property: Id(0)] string Path, [property: Id
 {
     /// <summary>
     /// Unless it is zero, a znode that another transaction has created counts as missing. A version cannot tell that, because it starts
-    /// again with each znode of that path. An older silo ignores this.
+    /// again with each znode of that path.
     /// </summary>
     [Id(2)]
     public Zxid Czxid { get; init; }

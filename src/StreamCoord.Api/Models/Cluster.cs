@@ -61,7 +61,7 @@ public sealed record BrokerSummary(
     long? DiskTotalBytes
 )
 {
-    /// <summary>The version of StreamCoord that it runs; null if it is down or too old to say.</summary>
+    /// <summary>The version of StreamCoord that it runs; null if it is down.</summary>
     public string? Version { get; init; }
 
     /// <summary>True if it is listed as alive but has not responded, so that its state is unknown.</summary>

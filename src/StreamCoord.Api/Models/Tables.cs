@@ -27,7 +27,7 @@ public sealed record TableSummary(
 /// <summary>A table with its columns and its gaps. The columns are empty if the caller may not read the topic.</summary>
 public sealed record TableDetail(TableSummary Table, IReadOnlyList<TableColumn> Columns, IReadOnlyList<TableGap> Gaps)
 {
-    /// <summary>How new files are partitioned: none, day or hour. Null from an older silo.</summary>
+    /// <summary>How new files are partitioned: none, day or hour.</summary>
     public string? Partitioning { get; init; }
 
     /// <summary>The fields that have last had values in kafka_rest. Null if the caller may not read the topic.</summary>

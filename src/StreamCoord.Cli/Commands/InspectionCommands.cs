@@ -82,13 +82,7 @@ internal static class InspectionCommands
         {
             throw CliException.Usage("Specify only one of --topic, --group, --mirror and --tier.");
         }
-        return await call.ShowAsync(ClusterApi.Series(topic, group, mirror, call.Value(Tier), call.Value(Range)), series =>
-            // An older silo ignores these parameters, and responds with the cluster's figures.
-            (
-                mirror is not null || call.Value(Tier)
-            ) && series.Values.ContainsKey("size_bytes")
-                ? throw new CliException(ExitCodes.Refused, "This silo has no figures of mirrors or the tier. Upgrade it.")
-                : Lines(series));
+        return await call.ShowAsync(ClusterApi.Series(topic, group, mirror, call.Value(Tier), call.Value(Range)), Lines);
     }
 
     private static IEnumerable<string> Lines(Series series) =>

@@ -21,7 +21,7 @@ internal static class StuckCommands
             ),
         ];
 
-    /// <summary>Points to a group's stuck records and dead letters, if it has any. An older silo has neither.</summary>
+    /// <summary>Points to a group's stuck records and dead letters, if it has any.</summary>
     public static async Task NoteAsync(Invocation call, string group)
     {
         try

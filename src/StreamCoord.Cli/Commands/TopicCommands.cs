@@ -181,7 +181,7 @@ internal static class TopicCommands
         return ExitCodes.Done;
     }
 
-    // Null if the silo does not tell, as an older one.
+    // Null if the silo does not tell.
     private static async Task<string[]?> ListUndoIdsAsync(Invocation call, string topic)
     {
         try

@@ -31,7 +31,7 @@ internal static class TopicListCommands
         return ExitCodes.Done;
     }
 
-    /// <summary>The offsets, the sizes and the usage are null where a leader is down, or the silo is too old to tell.</summary>
+    /// <summary>The offsets, the sizes and the usage are null where a leader is down.</summary>
     public static async Task<DescribedTopic> DescribeAsync(Invocation call, string topic)
     {
         KafkaTopic described = await call.SendAsync(v3 => v3.Topic(topic));

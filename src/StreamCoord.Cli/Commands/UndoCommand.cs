@@ -78,13 +78,6 @@ internal static class UndoCommand
     {
         string? since = call.Value(Since) is { } time ? call.TimeOf(time) : null;
         UndoPlan plan = await call.SendAsync(UndoApi.Plan(id, call.Value(As), since));
-        if (since is not null && plan.Since is null)
-        {
-            throw new CliException(
-                ExitCodes.Refused,
-                "Nothing was changed, because this silo is too old for --since. Use an upgraded one."
-            );
-        }
         string[] lines = [.. plan.Effects.Append(plan.Overwrites).OfType<string>().Select(ForeignText.OneLine)];
         if (call.Value(DryRun))
         {

@@ -112,29 +112,16 @@ public sealed class GroupAdmin
     /// <exception cref="StreamCoordException">The group has members.</exception>
     public async Task<bool> DeleteAsync(string groupId, CancellationToken cancellationToken = default)
     {
-        int retries = 0;
         IConsumerGroupGrain group = _calls.Grains.GetGrain<IConsumerGroupGrain>(groupId);
         GroupReply reply = await _calls
-            .ChangeAsync<GroupReply>(DeleteWithTicketAsync, found => found.Error, cancellationToken)
+            .ChangeAsync<GroupReply>(ask => GroupChanges.SendAsync(group.Delete, ask), found => found.Error, cancellationToken)
             .ConfigureAwait(false);
         if (reply.Error == ErrorCode.GroupIdNotFound)
         {
-            // An older silo does not recognize a retry. Assume that an earlier attempt deleted the group and the response was lost.
-            return retries > 0;
+            return false;
         }
         GrainCalls.Require(reply.Error, reply.Message);
         return true;
-
-        Task<GroupReply> DeleteWithTicketAsync(Func<Func<Task<GroupReply>>, Task<GroupReply>> ask) =>
-            GroupChanges.SendAsync(group.Delete, call =>
-            {
-                retries = -1;
-                return ask(() =>
-                {
-                    retries++;
-                    return call();
-                });
-            });
     }
 
     private async Task ChangeOffsetsAsync(

@@ -14,7 +14,7 @@ internal sealed record Prefetched(RecordData Data, IReadOnlyList<AbortedTransact
     /// <summary>The partition's last stable offset when the batches were fetched.</summary>
     public Offset LastStable { get; init; } = new(long.MaxValue);
 
-    /// <summary>The topic that the batches are from; null from an older silo.</summary>
+    /// <summary>The topic that the batches are from.</summary>
     public TopicId? TopicId { get; init; }
 
     /// <summary>The prefetch memory used, in bytes.</summary>

@@ -87,7 +87,6 @@ internal sealed class TopicWriter
         KnownTopic topic = Volatile.Read(ref _topic);
         if (!topic.HasKeyIndex)
         {
-            // An older silo would append the records without checking.
             throw new StreamCoordException(ErrorCode.InvalidRequest, TopicConfigs.DescribeMissingKeyIndex(topic.Name));
         }
         RequireFit(topic, write.SizeBytes, write.Records.Length);

@@ -61,8 +61,8 @@ public sealed class DeadLetters
         ChangeAsync(selects, (partition, offsets) => FindGrain().Purge(partition, offsets), cancellationToken);
 
     /// <summary>
-    /// Lets a silo give a consumer group's dead letter topic its ACLs before the first letter is in it. A silo that is too old for that
-    /// must not stop the consumer.
+    /// Lets a silo give a consumer group's dead letter topic its ACLs before the first letter is in it. A refusal must not stop the
+    /// consumer.
     /// </summary>
     internal async Task PrepareAsync(CancellationToken stop)
     {
@@ -115,19 +115,5 @@ public sealed class DeadLetters
         return located;
     }
 
-    private IDeadLetterGrain FindGrain()
-    {
-        try
-        {
-            return _calls.Grains.GetGrain<IDeadLetterGrain>(_group);
-        }
-        catch (ArgumentException unknown)
-        {
-            throw new StreamCoordException(
-                ErrorCode.UnsupportedVersion,
-                "The silos are too old to serve dead letters to this client. Upgrade them, or use 'streamcoord queues'.",
-                unknown
-            );
-        }
-    }
+    private IDeadLetterGrain FindGrain() => _calls.Grains.GetGrain<IDeadLetterGrain>(_group);
 }

@@ -102,8 +102,6 @@ internal sealed class GroupFiguresResource(GroupReader groups, IClusterFigures f
         }
         return view.Snapshot.Groups.TryGetValue(name, out GroupFigures? group)
             ? (view, group)
-            : throw new RequestException(
-                GatewayErrors.Unavailable($"The coordinator of group '{name}' does not respond or runs an older version. Retry later.")
-            );
+            : throw new RequestException(GatewayErrors.Unavailable($"The coordinator of group '{name}' does not respond. Retry later."));
     }
 }

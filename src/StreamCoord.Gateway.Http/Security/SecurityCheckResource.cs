@@ -78,7 +78,7 @@ internal sealed class SecurityCheckResource(IClusterFigures figures, Authorizati
                 .Where(node => snapshot.Nodes.GetValueOrDefault(node)?.Security is null)
         )
         {
-            yield return $"Broker {node} is not checked, because it has not answered or runs an older version.";
+            yield return $"Broker {node} is not checked, because it has not answered.";
         }
         if (snapshot.Nodes.Values.Any(node => node.Security?.IsCut == true))
         {

@@ -3,7 +3,6 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.ClientMetrics;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Encryption;
@@ -51,10 +50,6 @@ internal static class BrokerFeatures
         new BackupsFeature(),
         new UndoFeature(),
     ];
-
-    /// <summary>The capabilities of this version.</summary>
-    public static CapabilitySet Capabilities { get; } =
-        new([Capability.MajorityCommit, Capability.KeyIndex, Capability.Undo, .. All.SelectMany(feature => feature.Capabilities)]);
 
     /// <summary>Returns the features' option objects, for a <see cref="BrokerSetup"/>.</summary>
     public static object[] ReadOptions(IOptionReader reader) => [.. All.Select(feature => feature.ReadOptions(reader)).OfType<object>()];

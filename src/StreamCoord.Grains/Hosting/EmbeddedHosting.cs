@@ -23,7 +23,6 @@ internal static class EmbeddedHosting
         services.AddSingleton<EmbeddedNode>();
         services.AddSingleton<NodeMembership>();
         services.AddSingleton<NodeGrains>();
-        services.AddSingleton(BrokerFeatures.Capabilities);
         services.AddSingleton<IGrainPropertiesProvider, HostMark>();
         services.AddSingleton<IConfigureGrainTypeComponents>(provider => provider.GetRequiredService<NodeGrains>());
         services.AddSingleton<IPlacementStrategyResolver>(provider => provider.GetRequiredService<NodeGrains>());

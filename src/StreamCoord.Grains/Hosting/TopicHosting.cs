@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Clocks;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Health;
@@ -66,11 +65,6 @@ public static class TopicHosting
         silo.AddReplicas(store);
         silo.Services.AddSingleton<TopicPlaces>();
         silo.Services.AddSingleton<RemoteReplicaConfigs>().AddSingleton<NodeTopicImages>();
-        silo.Services.AddSingleton(BrokerFeatures.Capabilities).AddSingleton<CapabilityStore>();
-        silo.Services.AddSingleton(provider =>
-            ActivatorUtilities.CreateInstance<CapabilityGate>(provider, new Lazy<TopicPlaces>(provider.GetRequiredService<TopicPlaces>))
-        );
-        silo.Services.AddSingleton<ITopicRule, CapabilityTopicRule>();
         silo.Services.AddSingleton<ITopicRule, SchemaTopicRules>();
         silo.Services.AddSingleton<ITopicRule, GuardTopicRule>();
         silo.Services.AddSingleton<DeletedTopicStore>().AddSingleton<DeletedTopicCache>().AddSingleton<DeletionSteps>();

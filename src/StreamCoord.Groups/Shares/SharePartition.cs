@@ -309,7 +309,7 @@ public sealed class SharePartition
     /// <summary>Returns what has changed since the last call, as whole pages.</summary>
     public ShareSnapshot TakeChanges(ClockReading now) => TakeChanges(now, mayPatch: false);
 
-    /// <summary>Returns what has changed since the last call. Older silos cannot read patches.</summary>
+    /// <summary>Returns what has changed since the last call. A large page may get a patch.</summary>
     public ShareSnapshot TakeChanges(ClockReading now, bool mayPatch)
     {
         FollowClock(now);

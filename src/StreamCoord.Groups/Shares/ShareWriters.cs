@@ -10,17 +10,15 @@ public static class ShareWriters
     private const int IdBytes = 16;
     private const int HalfBytes = IdBytes / 2;
 
-    /// <summary>Returns a leader's half of an id. An older coordinator stores it unchanged.</summary>
+    /// <summary>Returns a leader's half of an id.</summary>
     public static Guid Propose(Guid random) => Join(random, Guid.Empty);
 
     /// <summary>Returns the id under which a leader must write.</summary>
-    /// <param name="proposed">The leader's half. An older leader sends a whole id, and keeps it.</param>
+    /// <param name="proposed">The leader's half.</param>
     /// <param name="current">The partition's present writer.</param>
     /// <param name="random">A new id.</param>
     public static Guid Complete(Guid proposed, Guid current, Guid random) =>
-        proposed != Propose(proposed) ? proposed
-        : proposed == Propose(current) ? current
-        : Join(proposed, random);
+        proposed == Propose(current) ? current : Join(proposed, random);
 
     private static Guid Join(Guid first, Guid second)
     {

@@ -11,7 +11,7 @@ internal sealed class StoredPages(UnfinishedRecords records)
 {
     private const int PatchedBytesMin = 512;
 
-    // Patches do not stay, because an older silo cannot read them.
+    // The patches of a partition that has become idle are merged into their pages after this time.
     private const int PatchLifeMs = 10_000;
 
     // The numbers of the pages that have a patch.

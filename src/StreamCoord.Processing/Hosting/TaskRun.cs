@@ -21,7 +21,7 @@ internal sealed class TaskRun(
     ChannelReader<StateQuestion> questions
 ) : IDisposable
 {
-    /// <summary>How often an idle task commits, so that an older silo does not expire its offsets.</summary>
+    /// <summary>How often an idle task commits, so that its last records are purged from repartition topics too.</summary>
     private static readonly TimeSpan RenewalInterval = TimeSpan.FromHours(1);
 
     /// <summary>

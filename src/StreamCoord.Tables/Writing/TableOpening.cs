@@ -46,7 +46,7 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
                     HasForeignHistory = found.HasForeignHistory || found.Owner != owner,
                 }
             : found is not null ? (Create(owner, found.Layout) with { Partitioning = found.Partitioning }).WithGaps([Lost], nowMs)
-            : Create(owner, await context.ChooseLayout());
+            : Create(owner, context.NewLayout);
         TableDeletion? deletion =
             found is null ? null
             : parts is null ? new(owner, found.Id, nowMs)
@@ -74,7 +74,7 @@ internal sealed class TableOpening(TableContext context, int partitions, Cancell
         }
         TableMetadata present = committer.Rows.Metadata;
         Partitioning unit = (context.IsUpsert ? null : context.Partitioning) ?? present.Partitioning;
-        // Either change extends the metadata, which stops an older silo before it takes decodable records for bad ones.
+        // Both partitions and decoded columns need the extended metadata.
         if (unit != present.Partitioning || (context.Decodes && !present.IsExtended))
         {
             await committer.CommitAsync(_ => new(committer.State, committer.Deletes) { Rows = new() { Partitioning = unit } }, stop);

@@ -156,8 +156,6 @@ internal sealed class QueueFeature(Cluster cluster, TopicClients clients) : Feat
 
     private sealed class Store(QueueFeature queue, SimulatedSilo silo) : IShareStore
     {
-        public bool AreAllUpgraded => true;
-
         public bool IsSuspended(string groupId) => false;
 
         public ShareSettings SettingsOf(string groupId) => Settings;

@@ -11,6 +11,7 @@ using Orleans.Serialization.Cloning;
 using Orleans.Serialization.Configuration;
 using Orleans.Serialization.Serializers;
 using Orleans.Serialization.TypeSystem;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Hosting;
 
@@ -23,7 +24,6 @@ internal static class GrainClasses
         .AddSerializer(types =>
             types.AddAssembly(typeof(NodeKey).Assembly).AddAssembly(typeof(IPartitionGrain).Assembly).AddAssembly(typeof(Push).Assembly)
         )
-        .AddSingleton(BrokerFeatures.Capabilities)
         .BuildServiceProvider();
 
     private static readonly TypeManifestOptions Types = Generated.GetRequiredService<IOptions<TypeManifestOptions>>().Value;
@@ -53,12 +53,12 @@ internal static class GrainClasses
             ))
         );
 
-    /// <summary>That of a version without the key index.</summary>
+    /// <summary>That of a silo with the oldest version.</summary>
     public static GrainManifest OlderManifest { get; } =
         new(
             Manifest.Grains.ToImmutableDictionary(
                 each => each.Key,
-                each => new GrainProperties(each.Value.Properties.Remove("streamcoord-key-index"))
+                each => new GrainProperties(each.Value.Properties.Remove(ClusterVersion.Property))
             ),
             Manifest.Interfaces
         );

@@ -1,5 +1,5 @@
 using System.Data.Common;
-using StreamCoord.Grains.Capabilities;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Simulator.Disks;
 using StreamCoord.TestSupport.Disk;
@@ -39,7 +39,7 @@ internal sealed class Machine(Cluster cluster, int number)
     /// <summary>While true, nothing starts the machine's process.</summary>
     public bool IsAway { get; set; }
 
-    /// <summary>While true, the machine starts a version that lacks a capability. A refusal to start ends that.</summary>
+    /// <summary>While true, the machine starts the oldest version. A refusal to start ends that.</summary>
     public bool IsOlder { get; set; }
 
     public override string ToString() => number == DatabaseNumber ? "the database" : $"node {number}";
@@ -113,7 +113,7 @@ internal sealed class Machine(Cluster cluster, int number)
                 process.HasStarted = true;
             }
         }
-        catch (MissingCapabilityException) when (process == Process)
+        catch (WrongVersionException) when (process == Process)
         {
             _world.Note($"{this} is too old to start, and is upgraded");
             IsOlder = false;
@@ -126,7 +126,7 @@ internal sealed class Machine(Cluster cluster, int number)
                         or DbException
                         or OperationCanceledException
                         or CoordinationUnavailableException
-                        or MissingCapabilityException
+                        or WrongVersionException
             )
         {
             if (process == Process && Silo?.IsStopping != true)

@@ -1,13 +1,12 @@
-using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Simulator.GrainRuntime;
 using StreamCoord.Simulator.Kafka;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Simulator.Workloads;
 
 /// <summary>
-/// Replaces a silo with a version that lacks the key index, and back, while a client tries to turn that on. One of the two must be refused:
-/// the older silo may never serve once the setting is accepted.
+/// Replaces a silo with the oldest version, and back, while a feature tries to raise the cluster's version. One of the two must be refused:
+/// the older silo may never serve once the version has risen.
 /// </summary>
 internal sealed class Downgrader(Cluster cluster) : Workload(cluster, "downgrader", pauseMs: 1_000)
 {
@@ -16,14 +15,17 @@ internal sealed class Downgrader(Cluster cluster) : Workload(cluster, "downgrade
     private int _refusedStartCount;
 
     public override IEnumerable<(string Name, int Count)> Activity =>
-        [("refused capabilities", _refusedUseCount), ("refused older silos", _refusedStartCount)];
+        [("refused features", _refusedUseCount), ("refused older silos", _refusedStartCount)];
 
     protected override Task PrepareAsync()
     {
         World.Every(100, () =>
-            Client.Require(!_isInUse || !Client.Cluster.Machines.Any(ServesAsOlder), "An older silo serves beside a key index.")
+            Client.Require(
+                !_isInUse || !Client.Cluster.Machines.Any(ServesAsOlder),
+                "An older silo serves in a cluster of a newer version."
+            )
         );
-        return Client.CreateTopicAsync(Name, partitionCount: 1);
+        return Task.CompletedTask;
     }
 
     protected override async Task RunRoundAsync()
@@ -35,12 +37,10 @@ internal sealed class Downgrader(Cluster cluster) : Workload(cluster, "downgrade
         machine.IsOlder = true;
         World.After(World.Between(0, 100), machine.Start);
         await World.DelayAsync(World.Between(0, World.Pick(1_000, 6_000)));
-        IncrementalAlterConfigsRequest use = Requests.Configure(Requests.TopicResource, Name, TopicConfigs.KeyIndex, "true");
-        var error = (ErrorCode?)
-            (await Client.TryAskAsync<IncrementalAlterConfigsResponse>(Route.AnyBroker, use, 1))?.Responses[0].ErrorCode;
-        Client.Note($"turns the key index on: {error}");
+        ErrorCode? error = await Client.TryCallAsync<ClusterVersion, ErrorCode?>(UseAsync);
+        Client.Note($"uses a new feature: {error}");
         _isInUse |= error == ErrorCode.None;
-        _refusedUseCount += error == ErrorCode.InvalidConfig ? 1 : 0;
+        _refusedUseCount += error == ErrorCode.UnsupportedVersion ? 1 : 0;
         await World.DelayAsync(3_000);
         _refusedStartCount += machine.IsOlder ? 0 : 1;
         if (machine.IsOlder)
@@ -49,6 +49,19 @@ internal sealed class Downgrader(Cluster cluster) : Workload(cluster, "downgrade
             await machine.StopAsync();
             machine.Kill();
             machine.Start();
+        }
+    }
+
+    private static async Task<ErrorCode?> UseAsync(ClusterVersion version)
+    {
+        try
+        {
+            await version.RequireAsync(ClusterVersion.Newest, "The feature");
+            return ErrorCode.None;
+        }
+        catch (OperationRefusedException refusal)
+        {
+            return refusal.Error;
         }
     }
 

@@ -50,7 +50,7 @@ public sealed class PlainJsonTests
     {
         const string Inferred = """{"$comment":"Inferred from records without a schema id","type":"object","properties":{}}""";
         await using Site site = await TableSite.StartAsync();
-        // After a schema of a team, this silo compares inferred ones as an older silo always does.
+        // After a schema of a team, the registry compares inferred ones too.
         await RegisterAsync(site, "JSON", """{"type":"object"}""");
         Assert.Equal(HttpStatusCode.OK, await RegisterAsync(site, "JSON", Inferred));
         await site.RunAsync("produce clicks", """{"page":"home"}""");

@@ -125,29 +125,6 @@ public sealed class HistoryUndoTests(UndoSite fixture) : IClassFixture<UndoSite>
         );
     }
 
-    [Fact]
-    public async Task AReset_ThatAnOlderCoordinatorHasOnlyAudited_IsUndoneToo()
-    {
-        await Site.RunAsync("topics create audited");
-        Site.Server.Services.GetRequiredService<IEventLog>()
-            .Record(
-                EventPartition.Changes,
-                new(SubjectKinds.Group, "audited", "Deleted offsets of")
-                {
-                    Origin = Origin.Unknown,
-                    Topic = "audited",
-                    TopicId = (await Site.Group<ITopicGrain>("audited").Describe()).Topic!.TopicId.Value,
-                    Before = "audited/0=7",
-                    After = "",
-                }
-            );
-
-        await Site.UndoAsync("audited");
-
-        Assert.Equal(7, await Site.OffsetAsync("audited", "audited"));
-        Assert.Empty(await Site.ListUndoAsync("audited"));
-    }
-
     [Theory]
     [InlineData("gone", "queues delete gone")]
     [InlineData("rewound", "queues reset rewound rewound-jobs --to earliest")]

@@ -12,17 +12,9 @@ public sealed class CoordinatorCoverageTests
     [Fact]
     public void APartition_MustBeListedByAnyNode_UnlessItNeverHadALeader()
     {
-        Assert.Null(FindGap((1, [0]), (2, [1])));
-        Assert.Null(FindGap((1, [0, 1])));
-        Assert.Contains("1 of the partitions of offsets", FindGap((1, [0])), StringComparison.Ordinal);
-        Assert.NotNull(FindGap((1, [0]), (2, [])));
-    }
-
-    [Fact]
-    public void AnOlderSilo_CoversThePartitionsThatItLeads()
-    {
-        Assert.Null(FindGap((1, [0]), (2, null)));
-        Assert.NotNull(FindGap((2, null)));
+        Assert.Null(FindGap(0, 1));
+        Assert.Contains("1 of the partitions of offsets", FindGap(0), StringComparison.Ordinal);
+        Assert.NotNull(FindGap());
     }
 
     [Theory]
@@ -36,8 +28,7 @@ public sealed class CoordinatorCoverageTests
             CoordinatorCoverage.FindOrphans("offsets", Rows, alive.Select(id => new NodeId(id)).ToHashSet(), new NodeId(node)) is not null
         );
 
-    private static string? FindGap(params (int Node, IReadOnlyList<int>? Partitions)[] listed) =>
-        CoordinatorCoverage.FindGap("offsets", Rows, listed.ToDictionary(each => new NodeId(each.Node), each => each.Partitions));
+    private static string? FindGap(params int[] listed) => CoordinatorCoverage.FindGap("offsets", Rows, listed);
 
     private static LeadershipRow Row(int partition, int? leader) =>
         new(

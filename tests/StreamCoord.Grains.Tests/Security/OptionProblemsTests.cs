@@ -4,14 +4,14 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Tests.Security;
 
-/// <summary>Compares the authorization options of silos. Null stands for an older silo.</summary>
+/// <summary>Compares the authorization options of silos.</summary>
 [RunsIn(TestTier.Fast)]
 public sealed class OptionProblemsTests
 {
     [Fact]
-    public void EqualOptions_OlderSilos_AndOptionsWithoutEffect_AreNoProblem()
+    public void EqualOptions_AndOptionsWithoutEffect_AreNoProblem()
     {
-        Assert.Empty(Find(On("a", "b"), On("b", "a"), null));
+        Assert.Empty(Find(On("a", "b"), On("b", "a")));
         Assert.Empty(Find(new AuthorizationOptions(), new AuthorizationOptions { AllowIfNoAcl = true }));
     }
 
@@ -28,16 +28,13 @@ public sealed class OptionProblemsTests
 
     private static AuthorizationOptions On(params string[] superUsers) => new() { Enabled = true, SuperUsers = superUsers.ToHashSet() };
 
-    private static IEnumerable<string> Find(params AuthorizationOptions?[] silos)
+    private static IEnumerable<string> Find(params AuthorizationOptions[] silos)
     {
         Dictionary<NodeId, NodeHealth> nodes = silos
             .Index()
             .ToDictionary(
                 silo => new NodeId(silo.Index + 1),
-                silo => new NodeHealth(null, null, null, [])
-                {
-                    SharedOptions = silo.Item is null ? null : OptionProblems.Describe(silo.Item),
-                }
+                silo => new NodeHealth(null, null, []) { SharedOptions = OptionProblems.Describe(silo.Item) }
             );
         var snapshot = new ClusterSnapshot(0, new Dictionary<string, TopicFigures>(), new Dictionary<string, GroupFigures>(), nodes);
         return new OptionProblems().FindProblems(snapshot).Select(problem => problem.Message.Split('.')[0]);

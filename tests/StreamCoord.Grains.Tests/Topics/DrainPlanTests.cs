@@ -54,16 +54,6 @@ public sealed class DrainPlanTests
         Assert.Empty(DrainPlan.Make([Row(0, 2, 3)], new NodeId(1), Placed(Nodes(1, 2, 3)))!);
     }
 
-    [Theory]
-    [InlineData(new[] { 1, 2 }, new[] { 1, 2, 4 }, new[] { 4, 2 })]
-    [InlineData(new[] { 1, 2 }, new[] { 1, 2 }, new[] { 2 })]
-    [InlineData(new[] { 1 }, new[] { 1 }, new[] { 2 })]
-    public void OlderNode_GetsOnlyTheLastReplicaOfATopicItCannotServe(int[] replicas, int[] upgraded, int[] target) =>
-        Assert.Equal(
-            Nodes(target),
-            DrainPlan.Make([Row(0, replicas)], new NodeId(1), Placed(Alive), (node, _) => upgraded.Contains(node.Value))!.Single().Target
-        );
-
     [Fact]
     public void ReassignmentInProgress_IsNotBegunAgain_AndNotFinishedEither()
     {

@@ -9,12 +9,10 @@ public sealed class ShareWritersTests
 
     private long End => _group.Heads.Single().Head.End;
 
-    [Theory]
-    [InlineData(true)]
-    [InlineData(false)]
-    public void ALateWrite_ChangesNothing_AfterItsOpenWasRepeated(bool isOlderLeader)
+    [Fact]
+    public void ALateWrite_ChangesNothing_AfterItsOpenWasRepeated()
     {
-        Guid sent = isOlderLeader ? Guid.NewGuid() : ShareWriters.Propose(Guid.NewGuid());
+        Guid sent = ShareWriters.Propose(Guid.NewGuid());
         Guid writer = Open(sent);
         Write(writer, version: 2, end: 5);
 
@@ -22,7 +20,7 @@ public sealed class ShareWritersTests
         Write(writer, version: 1, end: 3);
 
         Assert.Equal(5, End);
-        Assert.Equal(isOlderLeader, writer == sent);
+        Assert.NotEqual(sent, writer);
         Assert.True(Write(writer, version: 3, end: 6));
         Assert.Equal(6, End);
     }

@@ -64,7 +64,7 @@ internal sealed class MemoryCluster : IObjectStore, ITableLedger, ITableDeletion
             },
             IsUpsert = IsUpsert,
             RetentionMs = RetentionMs,
-            ChooseLayout = () => Task.FromResult(Layout),
+            NewLayout = Layout,
             Partitioning = Partitioning,
             Decodes = Decodes,
         };

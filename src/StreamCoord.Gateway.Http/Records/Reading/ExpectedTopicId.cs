@@ -8,7 +8,7 @@ internal static class ExpectedTopicId
     public static ApiParameter Parameter { get; } =
         new(Name, "query", "The topic_id of an earlier page. 404 if the topic was deleted and created again.");
 
-    /// <summary>Refuses the request if it names another id. An older silo reports none.</summary>
+    /// <summary>Refuses the request if it names another id.</summary>
     public static void Require(HttpContext context, string topic, TopicId? actual)
     {
         if (RequestParameters.Query(context, Name) is not { } text)

@@ -1,5 +1,3 @@
-using System.Text;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
@@ -10,7 +8,7 @@ namespace StreamCoord.Grains.Brokers;
 /// Creates any missing base znodes at startup. Users can read all of them and create children of /admin/delete_topics. Stateless. /config
 /// is not a base znode because applications use that name too; <see cref="TopicStore"/> creates it with the first topic.
 /// </summary>
-internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClusterStore store, CapabilitySet capabilities)
+internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClusterStore store)
 {
     /// <summary>Lets any client request a topic deletion, as in Kafka.</summary>
     private static readonly IReadOnlyList<AclEntry> Requestable = [new(ZNodePermissions.Read | ZNodePermissions.Create, "world", "anyone")];
@@ -51,15 +49,12 @@ internal sealed class BaseNodes(ServiceTree tree, ClusterIdentity identity, IClu
     /// <summary>Creates the cluster id znode, which marks the tree as initialized and the topic migration as finished.</summary>
     public async Task CompleteAsync()
     {
-        // Silos of the previous release turn these features on only where the znodes exist. This version does not read them.
-        await CreateAsync("/streamcoord/undo-from-start", []);
-        await CreateAsync("/streamcoord/guarded-from-start", []);
-        if (store.IsShared)
-        {
-            await CreateAsync("/streamcoord/balanced-from-start", Encoding.UTF8.GetBytes(identity.ClusterId));
-            await CreateAsync("/streamcoord/majority-from-start", []);
-            Require(await tree.RequestAsync(ZNodeCaller.Service, CapabilityStore.RecordCommon(capabilities)));
-        }
+        Require(
+            await tree.RequestAsync(
+                ZNodeCaller.Service,
+                new MultiOperation(PreviousRelease.MarkNewCluster(identity.ClusterId, store.IsShared))
+            )
+        );
         await CreateAsync(BrokerPaths.ClusterId, ClusterIdNode.Write(identity.ClusterId));
     }
 

@@ -1,6 +1,5 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
@@ -34,7 +33,6 @@ public static class BrokerHosting
         silo.Services.AddParticipant<BrokerSettingsStore>();
         silo.Services.AddParticipant<InternalTopicConfigs>();
         silo.Services.AddParticipant<ChangeFeeds>();
-        silo.Services.AddParticipant<CapabilitySurvey>();
         return silo;
     }
 
@@ -68,6 +66,7 @@ public static class BrokerHosting
         services.AddSingleton<MetadataStart>();
         services.AddSingleton<MetadataWatch>();
         services.AddSingleton<ConfigProblems>().AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ConfigProblems>());
+        services.AddSingleton<ClusterVersion>().AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ClusterVersion>());
         services.AddSingleton<TreeFollowing>();
         services.AddSingleton<InternalTopicConfigs>();
         services.AddSingleton<ConfigFollower>();

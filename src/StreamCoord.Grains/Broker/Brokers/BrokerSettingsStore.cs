@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Microsoft.Extensions.Options;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -39,7 +38,6 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     private readonly string _self;
     private readonly ConfigFolder _folder;
     private readonly IEventLog? _events;
-    private readonly CapabilityGate _capabilities;
     private readonly WorkQueue<string> _loading;
 
     // False until the configs of this broker and of the cluster have been read once. Set before a refresh, which then applies it.
@@ -52,12 +50,11 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
         ClusterIdentity identity,
         TreeFollowing parts,
         CatchUpLimit catchUp,
-        CapabilityGate capabilities,
         ILogger<BrokerSettingsStore> logger,
         IEventLog? events = null
     )
     {
-        (_events, _capabilities) = (events, capabilities);
+        _events = events;
         _loading = new WorkQueue<string>(_ => LoadAsync(), parts.Time, logger);
         (_inForce, _self) = (inForce, identity.NodeId.ToString());
         OfLogs = Describe(topics, new TopicOptions(), logs.Value, new LogOptions());
@@ -204,18 +201,6 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
                 {
                     return refusal;
                 }
-                CapabilityUse[] uses =
-                [
-                    .. _capabilities.Own.OfTopic(changed.Except(present).Where(config => config.Value == CommitRules.Majority)),
-                    .. from config in changed.Except(present)
-                    where name == Deletion
-                    select Capability.Undo.For($"{config.Key}={config.Value}"),
-                ];
-                if ((name == Deletion || _inForce.CommitsOnMajority != true) && _capabilities.FindObstacle(uses) is { } obstacle)
-                {
-                    return new ConfigReply(ErrorCode.InvalidConfig, obstacle);
-                }
-                await _capabilities.RecordAsync(validateOnly ? [] : uses);
                 if (validateOnly || (changed.Count == 0 && !version.Exists) || await _folder.TryWriteAsync(name, changed, version))
                 {
                     if (!validateOnly)

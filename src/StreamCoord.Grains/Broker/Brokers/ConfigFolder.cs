@@ -195,7 +195,7 @@ internal sealed partial class ConfigFolder : IDisposable
         return new(config, ZNodeVersion.Of(stat), IsUnrecorded: !config.IsIncomplete && keptVersion < stat.Version);
     }
 
-    // For the changes of clients and older silos. If the znode has changed again, the watch reports it.
+    // For the changes of clients. If the znode has changed again, the watch reports it.
     private async Task RecordAsync(string name)
     {
         if (await ReadZNodesAsync(name) is { IsUnrecorded: true } read)

@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -14,7 +13,7 @@ internal sealed class Metadata(
     MetadataStart start,
     MetadataWatch watch,
     BrokerRegistration registration,
-    CapabilityGate capabilities,
+    ClusterVersion version,
     MetadataServices parts,
     TopicMigration? migration = null
 ) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
@@ -49,7 +48,7 @@ internal sealed class Metadata(
         {
             await start.RetryAsync(EnsureNodesAsync, _stopping.Token);
             await start.RetryAsync(watch.StartAsync, _stopping.Token);
-            await start.RetryAsync(CheckCapabilitiesAsync, _stopping.Token);
+            await start.RetryAsync(CheckVersionAsync, _stopping.Token);
             await start.RetryAsync(parts.Security.LoadAsync, _stopping.Token);
             await start.RetryAsync(parts.Deleted.LoadAsync, _stopping.Token);
             start.Complete();
@@ -76,10 +75,10 @@ internal sealed class Metadata(
     }
 
     // After this sync, the configurations that the silo reads are also at least as new as its start.
-    private async Task CheckCapabilitiesAsync()
+    private async Task CheckVersionAsync()
     {
         await tree.SyncAsync().WaitAsync(_stopping.Token);
-        await capabilities.RequireAllInUseAsync();
+        await version.JoinAsync();
     }
 
     private async Task StopAsync()

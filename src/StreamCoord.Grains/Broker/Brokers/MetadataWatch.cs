@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
@@ -26,7 +25,6 @@ internal sealed partial class MetadataWatch(ICoordination tree, ZNodeOptions opt
         (BrokerPaths.Ids, WatchKinds.PersistentRecursive),
         (BrokerPaths.Controller, WatchKinds.PersistentRecursive),
         (BrokerPaths.Subscriptions, WatchKinds.PersistentRecursive),
-        (CapabilityStore.Root, WatchKinds.PersistentRecursive),
         (DelegationStore.Root, WatchKinds.PersistentRecursive),
         .. SecurityPaths.Roots.Select(root => (root.Path, WatchKinds.PersistentRecursive)),
     ];

@@ -1,5 +1,4 @@
 using StreamCoord.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 
 namespace StreamCoord.Grains.Brokers;
@@ -13,10 +12,12 @@ internal interface INodeConfigsGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeConfigsGrain"/>
-[NodePlacement, GrainType(TypeName), Capabilities]
+[NodePlacement, GrainType(TypeName), Version]
 internal sealed class NodeConfigsGrain(Lazy<IEnumerable<IBroker>> own) : Grain, INodeConfigsGrain
 {
-    public const string TypeName = "node-configs";
+    private const string TypeName = "node-configs";
+
+    public static GrainType Type { get; } = GrainType.Create(TypeName);
 
     // Orleans cannot serialize the lists that the compiler makes for collection expressions.
     public Task<BrokerConfig[]> List() =>
@@ -26,10 +27,8 @@ internal sealed class NodeConfigsGrain(Lazy<IEnumerable<IBroker>> own) : Grain, 
 }
 
 /// <inheritdoc cref="IRemoteConfigs"/>
-internal sealed class RemoteConfigs(IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests) : IRemoteConfigs
+internal sealed class RemoteConfigs(IGrainFactory grains, IClusterNodes nodes) : IRemoteConfigs
 {
     public async Task<IReadOnlyList<BrokerConfig>?> FindAsync(NodeId node) =>
-        nodes.WithGrain(manifests, NodeConfigsGrain.TypeName).Contains(node)
-            ? await grains.GetGrain<INodeConfigsGrain>(NodeKey.Of(node, "")).List()
-            : null;
+        nodes.Running.Contains(node) ? await grains.GetGrain<INodeConfigsGrain>(NodeKey.Of(node, "")).List() : null;
 }

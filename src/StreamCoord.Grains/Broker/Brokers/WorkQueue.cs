@@ -1,5 +1,4 @@
 using Microsoft.Extensions.Logging;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Brokers;
@@ -76,7 +75,7 @@ internal sealed partial class WorkQueue<T>(Func<T, Task> handle, TimeProvider ti
                 // Another attempt reads the same data. The watch adds the item again when the znode is repaired.
                 LogDamaged(logger, item, damaged.Message);
             }
-            catch (MissingCapabilityException)
+            catch (WrongVersionException)
             {
                 // The silo reports this once, and stops.
             }

@@ -1,6 +1,5 @@
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
@@ -13,8 +12,7 @@ internal sealed class SecurityStore(
     OwnedRoots roots,
     SecurityFollower follower,
     IEventLog? events = null,
-    IDelegationTokens? tokens = null,
-    CapabilityGate? capabilities = null
+    IDelegationTokens? tokens = null
 ) : ISecurityStore
 {
     private const int AttemptsMax = 20;
@@ -127,11 +125,6 @@ internal sealed class SecurityStore(
         )
         {
             return StoreOutcome.Refused(ErrorCode.InvalidRequest, problem);
-        }
-        // Every version with delegation tokens has roles. A capability of their own would exclude those that do not announce it.
-        if (isAssigned && capabilities?.FindObstacle(DelegationFeature.Tokens.For("Assigning a role")) is { } obstacle)
-        {
-            return StoreOutcome.Refused(ErrorCode.UnsupportedVersion, obstacle);
         }
         return await GuardAsync(() => ChangeConfigAsync(new QuotaEntity(user, null), config =>
             {

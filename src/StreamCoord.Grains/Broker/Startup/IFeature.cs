@@ -1,14 +1,10 @@
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Capabilities;
 
 namespace StreamCoord.Grains.Startup;
 
 /// <summary>Everything that one feature adds to a broker. Stateless.</summary>
 internal interface IFeature
 {
-    /// <summary>What all silos must have before the feature, or a part of it, may be used.</summary>
-    IEnumerable<Capability> Capabilities => [];
-
     /// <summary>Returns the checked options, which <see cref="AddServices"/> then finds in its setup; null if there are none.</summary>
     object? ReadOptions(IOptionReader reader) => null;
 

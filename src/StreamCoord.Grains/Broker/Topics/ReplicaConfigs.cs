@@ -1,7 +1,6 @@
 using System.Runtime.InteropServices;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Jobs;
@@ -30,7 +29,6 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private readonly TopicStore _store;
     private readonly DeletedTopicCache _deleted;
     private readonly BrokerSettingsInForce _settings;
-    private readonly CapabilityGate _capabilities;
     private readonly ChangeFeeds _feeds;
     private readonly MetadataStart _start;
     private readonly Lazy<ITopicNames?> _names;
@@ -47,9 +45,6 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     // True if a replica may be unconfigured, so an idle round visits none. Set after the cause; cleared atomically before a scan.
     private volatile bool _isScanDue = true;
 
-    // What the last round saw. Only the rounds use it.
-    private bool? _allowedMajority;
-
     public ReplicaConfigs(
         ReplicaRegistry replicas,
         LeadershipCache rows,
@@ -58,7 +53,6 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         TopicStore store,
         DeletedTopicCache deleted,
         BrokerSettingsInForce settings,
-        CapabilityGate capabilities,
         ChangeFeeds feeds,
         TreeFollowing tree,
         Lazy<ITopicNames?> names,
@@ -69,7 +63,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     {
         _attempts = attempts;
         (_replicas, _rows, _nodes, _internalTopics, _store) = (replicas, rows, nodes, internalTopics, store);
-        (_settings, _capabilities, _feeds, _start, _names, _logger) = (settings, capabilities, feeds, tree.Start, names, logger);
+        (_settings, _feeds, _start, _names, _logger) = (settings, feeds, tree.Start, names, logger);
         _deleted = deleted;
         deleted.Changed += topic => Reapply(topic.TopicId);
         replicas.Added += OnAdded;
@@ -77,12 +71,6 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
         tree.Watch.Interrupted += OnInterrupted;
         settings.Changed += ApplyAll;
     }
-
-    // Options cannot be refused, so a rule from there waits for the upgrade. While an offline silo may be older, partitions keep theirs.
-    private bool? AllowsMajority =>
-        _capabilities.FindObstacle(Capability.MajorityCommit.For(TopicConfigs.CommitRule)) is null ? true
-        : _nodes.Alive.Any(replica => _capabilities.IsOlder(replica.Node, Capability.MajorityCommit)) ? false
-        : null;
 
     /// <summary>Waits until this silo's tree has every change that was acknowledged before the call.</summary>
     public Task SyncAsync() => _nodes.Alive.Count > 1 ? _store.SyncAsync() : Task.CompletedTask;
@@ -145,11 +133,6 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
-        if (AllowsMajority is var allows && allows != _allowedMajority)
-        {
-            _allowedMajority = allows;
-            ApplyAll();
-        }
         if (!_start.Done.IsCompletedSuccessfully || !Interlocked.Exchange(ref _isScanDue, false))
         {
             return;
@@ -262,8 +245,7 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
     private TopicSettings Parse(IReadOnlyDictionary<string, string> configs)
     {
         var settings = TopicSettings.From(configs);
-        bool? isMajority = settings.CommitsOnMajority ?? _settings.CommitsOnMajority;
-        return settings with { CommitsOnMajority = isMajority == true ? AllowsMajority : isMajority };
+        return settings with { CommitsOnMajority = settings.CommitsOnMajority ?? _settings.CommitsOnMajority };
     }
 
     // The tree has no overrides.

@@ -13,25 +13,22 @@ internal interface IReplicaConfigsGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="IReplicaConfigsGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("replica-configs")]
 internal sealed class ReplicaConfigsGrain(ReplicaConfigs configs) : Grain, IReplicaConfigsGrain
 {
-    public const string TypeName = "replica-configs";
-
     public Task Refresh(string topic) => configs.RefreshAsync(topic);
 }
 
 /// <summary>Calls <see cref="IReplicaConfigsGrain"/> on the other live nodes. Thread-safe.</summary>
-internal sealed class RemoteReplicaConfigs(IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests, TimeProvider time)
+internal sealed class RemoteReplicaConfigs(IGrainFactory grains, IClusterNodes nodes, TimeProvider time)
 {
-    /// <summary>A frozen silo must not hold up changes. It learns of them from the tree, as does a silo of an older version.</summary>
+    /// <summary>A frozen silo must not hold up changes. It learns of them from the tree.</summary>
     private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(3);
 
     public Task RefreshAsync(string topic) =>
         Task.WhenAll(
                 nodes
-                    .WithGrain(manifests, ReplicaConfigsGrain.TypeName)
-                    .Where(node => node != nodes.Self)
+                    .Running.Where(node => node != nodes.Self)
                     .Select(node => grains.GetGrain<IReplicaConfigsGrain>(NodeKey.Of(node, "")).Refresh(topic))
             )
             .WaitAsync(WaitLimit, time);

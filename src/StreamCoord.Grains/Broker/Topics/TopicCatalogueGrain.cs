@@ -1,5 +1,4 @@
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Topics;
 
@@ -15,7 +14,7 @@ internal sealed class TopicCatalogueGrain(ServiceTree tree, MetadataStart start)
         {
             await start.Done;
         }
-        catch (MissingCapabilityException refusal)
+        catch (WrongVersionException refusal)
         {
             // This silo is about to stop, and the caller's retry reaches another.
             throw new SiloUnavailableException(refusal.Message);

@@ -3,7 +3,6 @@ using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Storage;
@@ -97,7 +96,7 @@ internal sealed partial class TopicGrain(
         {
             await start.Done;
         }
-        catch (MissingCapabilityException refusal)
+        catch (WrongVersionException refusal)
         {
             // This silo is about to stop, and the caller's retry reaches another.
             throw new SiloUnavailableException(refusal.Message);

@@ -14,11 +14,9 @@ internal interface ITopicImageGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="ITopicImageGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("topic-image")]
 internal sealed class TopicImageGrain(ReplicaConfigs tree, TopicImages? images = null) : Grain, ITopicImageGrain
 {
-    public const string TypeName = "topic-image";
-
     public async Task Refresh(string topic)
     {
         if (images is not null)
@@ -30,25 +28,15 @@ internal sealed class TopicImageGrain(ReplicaConfigs tree, TopicImages? images =
 }
 
 /// <summary>Calls <see cref="ITopicImageGrain"/> on all live nodes, because any of them may answer the client. Thread-safe.</summary>
-internal sealed class NodeTopicImages(
-    IGrainFactory grains,
-    IClusterNodes nodes,
-    IClusterManifestProvider manifests,
-    Attempts attempts,
-    TimeProvider time
-)
+internal sealed class NodeTopicImages(IGrainFactory grains, IClusterNodes nodes, Attempts attempts, TimeProvider time)
 {
-    /// <summary>A frozen silo must not hold up changes. It learns of them from the tree, as does a silo of an older version.</summary>
+    /// <summary>A frozen silo must not hold up changes. It learns of them from the tree.</summary>
     private static readonly TimeSpan WaitLimit = TimeSpan.FromSeconds(3);
 
     /// <summary>Waits for the nodes that respond. Does not fail.</summary>
     public Task RefreshAsync(string topic) =>
         attempts.TryAsync(() =>
-            Task.WhenAll(
-                    nodes
-                        .WithGrain(manifests, TopicImageGrain.TypeName)
-                        .Select(node => grains.GetGrain<ITopicImageGrain>(NodeKey.Of(node, "")).Refresh(topic))
-                )
+            Task.WhenAll(nodes.Running.Select(node => grains.GetGrain<ITopicImageGrain>(NodeKey.Of(node, "")).Refresh(topic)))
                 .WaitAsync(WaitLimit, time)
         );
 }

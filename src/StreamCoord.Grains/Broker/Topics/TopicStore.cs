@@ -1,5 +1,4 @@
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Replication;
 using StreamCoord.ZNodes;
 
@@ -10,7 +9,7 @@ namespace StreamCoord.Grains.Topics;
 /// Stateless and thread-safe; znode versions detect concurrent changes. A completed write is durable and visible to all later reads on this
 /// silo. A write with an unknown outcome throws.
 /// </remarks>
-internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules, CapabilityGate capabilities, SchemaLedger? schemas = null)
+internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules, SchemaLedger? schemas = null)
 {
     /// <summary>Below any configurable limit on a multi, and small enough not to delay other writes.</summary>
     private const int DeletesMax = 500;
@@ -99,7 +98,6 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         params WriteOperation[] others
     )
     {
-        await capabilities.RecordAsync(capabilities.Own.OfTopic(configs));
         WriteOperation[] creates =
         [
             new CreateOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, configs), ReadOnly),
@@ -137,7 +135,6 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     /// </summary>
     public async Task<ZNodeReply> ConfigureAsync(string name, StoredTopic topic, IReadOnlyDictionary<string, string> configs)
     {
-        await capabilities.RecordAsync(capabilities.Own.OfTopic(configs));
         ZNodeReply reply = await tree.RequestAsync(
             ZNodeCaller.Service,
             new MultiOperation([
@@ -156,7 +153,6 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
     public async Task<ZNodeReply> AdoptAsync(string name, StoredTopic topic)
     {
         WrittenConfig written = topic.Written;
-        await capabilities.RecordAsync(capabilities.Own.OfTopic(written.Configs!));
         ZNodeReply reply = await WriteAsync([
             new CheckOperation(TopicPaths.Config(name), written.Version),
             new SetDataOperation(TopicPaths.Record(name), TopicRecordNode.Write(name, written.Configs!)),

@@ -4,7 +4,7 @@ using StreamCoord.Log;
 
 namespace StreamCoord.Grains.Backups;
 
-/// <summary>Narrows a backup's maintenance pause on one silo. Older silos lack it. Key: <see cref="NodeKey"/> of the node.</summary>
+/// <summary>Narrows a backup's maintenance pause on one silo. Key: <see cref="NodeKey"/> of the node.</summary>
 [Alias("StreamCoord.IBackupNeedsGrain")]
 internal interface IBackupNeedsGrain : IGrainWithStringKey
 {
@@ -16,11 +16,9 @@ internal interface IBackupNeedsGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="IBackupNeedsGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("backup-needs")]
 internal sealed class BackupNeedsGrain(LogManager logs) : Grain, IBackupNeedsGrain
 {
-    public const string TypeName = "backup-needs";
-
     public Task<bool> Keep(Guid backup, BackupNeeds needs) =>
         Task.FromResult(logs.Pause.TryNarrow(backup, BackupNodeGrain.PauseMax, needs.ToLookup()));
 }

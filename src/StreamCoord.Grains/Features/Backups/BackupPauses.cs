@@ -9,7 +9,6 @@ internal sealed partial class BackupPauses(
     Guid backup,
     IReadOnlyList<NodeId> silos,
     IGrainFactory grains,
-    Func<IEnumerable<NodeId>> listUpgraded,
     long begunAt,
     TimeProvider time,
     ILogger logger
@@ -77,15 +76,11 @@ internal sealed partial class BackupPauses(
     // Returns a silo that has ended its pause because its disk is full, or null.
     private async Task<NodeId?> ExtendAsync(BackupNeeds needs)
     {
-        (HashSet<NodeId> upgraded, NodeId? full) = ([.. listUpgraded()], null);
+        NodeId? full = null;
         long sentAt = time.GetTimestamp();
         await NotifyAsync(async node =>
         {
-            if (!upgraded.Contains(node))
-            {
-                await GrainOf(node).KeepMaintenanceAway(backup);
-            }
-            else if (!await grains.GetGrain<IBackupNeedsGrain>(NodeKey.Of(node, "")).Keep(backup, needs))
+            if (!await grains.GetGrain<IBackupNeedsGrain>(NodeKey.Of(node, "")).Keep(backup, needs))
             {
                 full = node;
             }

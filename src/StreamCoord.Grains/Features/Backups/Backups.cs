@@ -20,7 +20,6 @@ internal sealed partial class Backups(
     IGrainFactory grains,
     LeadershipCache rows,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     ServiceTree tree,
     ClusterIdentity identity,
     IClusterStore cluster,
@@ -102,15 +101,7 @@ internal sealed partial class Backups(
                 rows,
                 cluster,
                 tables,
-                new BackupPauses(
-                    id,
-                    [.. alive.Select(replica => replica.Node)],
-                    grains,
-                    () => nodes.WithGrain(manifests, BackupNeedsGrain.TypeName),
-                    started,
-                    time,
-                    logger
-                ),
+                new BackupPauses(id, [.. alive.Select(replica => replica.Node)], grains, started, time, logger),
                 BackupManifest.Of(id, identity.ClusterId, zxid.Value, takenAt, noted.All) with
                 {
                     Secured = security?.IsSecured == true,

@@ -17,10 +17,6 @@ internal interface IBackupNodeGrain : IGrainWithStringKey
     [Alias("Release")]
     Task<bool> Release(Guid backup);
 
-    /// <summary>Extends the maintenance pause, if either of the two silos lacks <see cref="IBackupNeedsGrain"/>.</summary>
-    [Alias("KeepMaintenanceAway")]
-    Task KeepMaintenanceAway(Guid backup);
-
     /// <summary>Ends the maintenance pause after the backup is written or abandoned.</summary>
     [Alias("End")]
     Task End(Guid backup);

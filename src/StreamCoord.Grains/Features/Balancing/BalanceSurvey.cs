@@ -15,7 +15,6 @@ internal sealed class BalanceSurvey(
     BalanceOptions options,
     BalancePolicyStore policies,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     IBrokers brokers,
     IGrainFactory grains,
     LeadershipCache cache,
@@ -150,11 +149,8 @@ internal sealed class BalanceSurvey(
     // A node's rack is known only once it has registered as a broker. By then it has also loaded the tree.
     private string? FindUnready(Roster roster)
     {
-        NodeId[] unready =
-        [
-            .. roster.Alive.Except(nodes.WithGrain(manifests, NodeLoadGrain.TypeName).Where(node => brokers.Find(node) is not null)),
-        ];
-        return unready.Length > 0 ? $"Nothing moves while these brokers are starting or run an older version: {string.Join(", ", unready)}."
+        NodeId[] unready = [.. roster.Alive.Except(nodes.Running.Where(node => brokers.Find(node) is not null))];
+        return unready.Length > 0 ? $"Nothing moves while these brokers are starting: {string.Join(", ", unready)}."
             : images.Ready.IsCompletedSuccessfully && settings.Loaded.IsCompleted ? null
             : "The controller is still loading the topics.";
     }

@@ -17,7 +17,6 @@ internal sealed class Balancer(
     LeadershipCache rows,
     IClusterStore store,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     IBrokers brokers,
     IGrainFactory grains,
     ClusterIdentity identity,
@@ -56,7 +55,7 @@ internal sealed class Balancer(
 
     public Task<BalancePlan> PlanAsync()
     {
-        NodeId planner = nodes.WithGrain(manifests, NodeLoadGrain.TypeName).FirstOrDefault(node => node == brokers.Controller, nodes.Self);
+        NodeId planner = nodes.Running.FirstOrDefault(node => node == brokers.Controller, nodes.Self);
         return store.IsShared ? GuardAsync(grains.GetGrain<INodeLoadGrain>(NodeKey.Of(planner, "")).Plan) : Task.FromResult(Standalone);
     }
 

@@ -2,7 +2,6 @@ using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Figures;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
@@ -19,8 +18,6 @@ internal sealed class BrokerDrain(
     IClusterNodes nodes,
     IBrokers brokers,
     ICoordination tree,
-    InternalTopics internalTopics,
-    IClusterManifestProvider manifests,
     ITopicNames names,
     DeletedTopicCache deleted,
     BalancePolicyStore? policies = null,
@@ -38,7 +35,6 @@ internal sealed class BrokerDrain(
     private async Task<DrainReply> DrainAsync(NodeId broker, bool lowersFactor)
     {
         NodeId[] alive = [.. nodes.Alive.Select(replica => replica.Node)];
-        NodeId[] withJournals = [.. nodes.WithGrain(manifests, NodeFiguresGrain.TypeName)];
         try
         {
             IReadOnlyList<LeadershipRow> rows = await table.ReadAllAsync();
@@ -109,7 +105,6 @@ internal sealed class BrokerDrain(
                 rows,
                 broker,
                 [.. hosts.Select(node => new PlacedNode(node, brokers.Find(node)?.Rack))],
-                (node, topic) => withJournals.Contains(node) || !internalTopics.IsJournal(topic),
                 lowersFactor,
                 AwayIn(rows)
             );

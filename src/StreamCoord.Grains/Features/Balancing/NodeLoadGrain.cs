@@ -42,13 +42,11 @@ internal readonly record struct LogLoad(
 );
 
 /// <inheritdoc cref="INodeLoadGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("node-load")]
 internal sealed class NodeLoadGrain(ReplicaRegistry replicas, LeadershipCache rows, ILogDirectory directory, BalanceSurvey survey)
     : Grain,
         INodeLoadGrain
 {
-    public const string TypeName = "node-load";
-
     public async Task<LoadReport> MeasureLeaders()
     {
         List<LogLoad> logs = [];

@@ -5,14 +5,14 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.ClientMetrics;
 
 /// <summary>Joins the clients of all nodes. Thread-safe.</summary>
-internal sealed class ClientSurvey(IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests, TimeProvider time)
+internal sealed class ClientSurvey(IGrainFactory grains, IClusterNodes nodes, TimeProvider time)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     /// <inheritdoc cref="IClientMetrics.ListAsync"/>
     public async Task<IReadOnlyList<ClientReport>> TakeAsync()
     {
-        ClientReport[][] reports = await Task.WhenAll(nodes.WithGrain(manifests, NodeClientsGrain.TypeName).Select(AskAsync));
+        ClientReport[][] reports = await Task.WhenAll(nodes.Running.Select(AskAsync));
         // A client that has moved is known to both nodes for a while.
         return
         [

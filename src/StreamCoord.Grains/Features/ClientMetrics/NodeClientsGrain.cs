@@ -12,10 +12,8 @@ internal interface INodeClientsGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeClientsGrain"/>
-[NodePlacement, GrainType(TypeName)]
+[NodePlacement, GrainType("node-clients")]
 internal sealed class NodeClientsGrain(RecentClients clients) : Grain, INodeClientsGrain
 {
-    public const string TypeName = "node-clients";
-
     public Task<ClientReport[]> List() => Task.FromResult(clients.List());
 }

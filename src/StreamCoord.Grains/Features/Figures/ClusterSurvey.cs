@@ -14,7 +14,6 @@ namespace StreamCoord.Grains.Figures;
 internal sealed partial class ClusterSurvey(
     IGrainFactory grains,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     TopicImages images,
     CoordinatorCoverage coverage,
     TimeProvider time,
@@ -25,7 +24,7 @@ internal sealed partial class ClusterSurvey(
 
     public NodeId Self => nodes.Self;
 
-    private NodeId[] Alive => [.. nodes.WithGrain(manifests, NodeFiguresGrain.TypeName)];
+    private NodeId[] Alive => [.. nodes.Running];
 
     /// <summary>Ends the sampling step on every node, and returns the topics that were used in it.</summary>
     public async Task<Dictionary<TopicId, Throughput>> EndStepAsync() => Sum((await AskAsync(Alive, node => node.EndStep())).Values);
@@ -38,13 +37,13 @@ internal sealed partial class ClusterSurvey(
         Dictionary<NodeId, NodeReport> reports = await AskAsync(alive, node => node.Describe());
         string? gap = coverage.FindGap(
             CoordinatorTopics.ConsumerOffsets,
-            reports.Where(report => report.Value.HasAllGroups).ToDictionary(report => report.Key, report => report.Value.Partitions)
+            reports.Values.Where(report => report.HasAllGroups).SelectMany(report => report.Partitions)
         );
 
         // During a leader change, two nodes may report the same group or log.
         GroupReport[] groups = [.. reports.Values.SelectMany(report => report.Groups).DistinctBy(group => group.Listing.GroupId)];
         Dictionary<string, QueueHead[]> queues = reports
-            .Values.SelectMany(report => report.Queues ?? [])
+            .Values.SelectMany(report => report.Queues)
             .DistinctBy(queue => queue.GroupId)
             .ToDictionary(queue => queue.GroupId, NameHeads);
         (TopicPartition Partition, Offset Offset)[] commits =

@@ -30,13 +30,13 @@ internal sealed record NodeReport(
     [property: Id(3)] bool HasAllGroups
 )
 {
-    /// <summary>The share groups; null from an older silo.</summary>
+    /// <summary>The share groups.</summary>
     [Id(4)]
-    public List<QueueReport>? Queues { get; init; }
+    public List<QueueReport> Queues { get; init; } = [];
 
-    /// <summary>The partitions of <c>__consumer_offsets</c> that the node leads; null from an older silo.</summary>
+    /// <summary>The partitions of <c>__consumer_offsets</c> that the node leads.</summary>
     [Id(5)]
-    public IReadOnlyList<int>? Partitions { get; init; }
+    public IReadOnlyList<int> Partitions { get; init; } = [];
 }
 
 /// <summary>A share group and the stored summaries of its partitions.</summary>
@@ -54,7 +54,7 @@ internal sealed record GroupReport(
     [property: Id(2)] (TopicPartition Partition, Offset Offset)[] Offsets
 )
 {
-    /// <summary>The assigned partitions without an offset; null from an older silo.</summary>
+    /// <summary>The assigned partitions without an offset.</summary>
     [Id(3)]
     public TopicPartition[]? Uncommitted { get; init; }
 
@@ -66,11 +66,11 @@ internal sealed record GroupReport(
     [Id(5)]
     public long NotReadyMs { get; init; }
 
-    /// <summary>The records at which its hosted consumers wait; null from an older silo.</summary>
+    /// <summary>The records at which its hosted consumers wait; null if it has no such consumers.</summary>
     [Id(6)]
     public StuckRecord[]? Stuck { get; init; }
 
-    /// <summary>The marks of its offsets; null from an older silo.</summary>
+    /// <summary>The marks of its offsets.</summary>
     [Id(7)]
     public (TopicPartition Partition, KeyedReading Reading)[]? Readings { get; init; }
 }

@@ -1,7 +1,6 @@
 using System.Reflection;
 using Orleans.Concurrency;
 using StreamCoord.Clocks;
-using StreamCoord.Events;
 using StreamCoord.Figures;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
@@ -18,14 +17,13 @@ using StreamCoord.Transactions;
 namespace StreamCoord.Grains.Figures;
 
 /// <inheritdoc cref="INodeFiguresGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("node-figures")]
 internal sealed class NodeFiguresGrain(
     NodeRates rates,
     LedLogs logs,
     ILogDirectory directory,
     OffsetsPartitions offsets,
     TransactionPartitions transactions,
-    DatabaseOutage outage,
     DiskWatch watch,
     IClusterProblems problems,
     UncommittedGroups uncommitted,
@@ -36,8 +34,6 @@ internal sealed class NodeFiguresGrain(
     ISiloSecurity? security = null
 ) : Grain, INodeFiguresGrain
 {
-    public const string TypeName = "node-figures";
-
     /// <summary>Less than the caller waits, so that a stuck coordinator or disk cannot hide the problems that explain it.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(1.5);
 
@@ -65,12 +61,11 @@ internal sealed class NodeFiguresGrain(
                 .Where(pair => pair.Value.State == TransactionState.Ongoing)
                 .Select(pair => new TransactionAge(pair.Key, now.AgeMs(pair.Value.StartedMs))),
         ];
-        IReadOnlyList<ClusterProblem> own = problems.ListOwn();
         return new NodeReport(
-            new NodeHealth(disk?.UsableBytes, disk?.TotalBytes, outage.Describe(), open)
+            new NodeHealth(disk?.UsableBytes, disk?.TotalBytes, open)
             {
                 Version = Version,
-                Reported = own,
+                Reported = problems.ListOwn(),
                 LacksTransactions = transactionTerms.Contains(null),
                 Writers = writers.ByTopic(),
                 Security = security?.Describe(),
@@ -81,11 +76,6 @@ internal sealed class NodeFiguresGrain(
                         .SelectMany(term => term?.All ?? [])
                         .Select(pair => ProcessorTask.Of(pair.Key, pair.Value.ProducerId))
                         .OfType<ProcessorTask>(),
-                ],
-                Problems =
-                [
-                    .. own.Where(each => each.Kind.SubjectKind is SubjectKinds.Broker or SubjectKinds.Tier or SubjectKinds.Cluster)
-                        .Select(each => each.Message),
                 ],
             },
             rates.Current,

@@ -6,7 +6,7 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Figures;
 
-/// <summary>Finds the authorization options on which the silos disagree. Older silos do not report theirs. Pure.</summary>
+/// <summary>Finds the authorization options on which the silos disagree. Pure.</summary>
 internal sealed class OptionProblems : IProblemSource
 {
     private const string Enabled = "Authorization:Enabled";

@@ -1,4 +1,3 @@
-using System.Globalization;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Events;
@@ -21,16 +20,6 @@ internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames t
 
     // The monotonic time of each client's last commit without a member.
     private readonly Dictionary<Origin, long> _committedMs = [];
-
-    /// <summary>Reads the offsets by partition from an event's state.</summary>
-    public static Dictionary<int, Offset> Parse(string? state) =>
-        (state ?? "")
-            .Split('\n', StringSplitOptions.RemoveEmptyEntries)
-            .Select(line => line.Split('='))
-            .ToDictionary(
-                parts => int.Parse(parts[0][(parts[0].LastIndexOf('/') + 1)..], CultureInfo.InvariantCulture),
-                parts => new Offset(long.Parse(parts[1], CultureInfo.InvariantCulture))
-            );
 
     /// <summary>The group's consumers are members, so the next commit without one is a reset.</summary>
     public void MemberCommitted() => _committedMs.Clear();
@@ -61,8 +50,8 @@ internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames t
     }
 
     /// <summary>
-    /// Records events for each topic that differs, so that each can be shown to those who may describe the topic. An older silo's undo
-    /// reads them, so they have the same time, and each is short enough not to be cut.
+    /// Records events for each topic that differs, so that each can be shown to those who may describe the topic. They have the same
+    /// time, and each is short enough not to be cut.
     /// </summary>
     public void Record(
         string action,
@@ -87,11 +76,6 @@ internal sealed class GroupAudit(string groupId, IEventLog events, ITopicNames t
                 Topic = part[0].Partition.Topic,
                 TopicId = topics.FindId(part[0].Partition.Topic)?.Value,
                 Before = Describe(part),
-                Epochs = part.Where(offset => offset.Offset != Offset.None)
-                    .ToDictionary(
-                        offset => offset.Partition.Partition,
-                        IReadOnlyList<int> (offset) => [offset.LeaderEpoch.Value, (offset.StoredIn ?? LeaderEpoch.Unknown).Value]
-                    ),
                 After = Describe(part.SelectMany(offset => current[offset.Partition].Take(1))),
             };
             if (change.Before != change.After)

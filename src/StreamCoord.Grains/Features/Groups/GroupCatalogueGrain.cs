@@ -30,10 +30,7 @@ internal sealed class GroupCatalogueGrain(
         ListGroupsReply[] replies = await Task.WhenAll(asked.Select(ListAsync));
         string? gap = coverage.FindGap(
             CoordinatorTopics.ConsumerOffsets,
-            asked
-                .Zip(replies)
-                .Where(each => each.Second.Error == ErrorCode.None)
-                .ToDictionary(each => each.First, each => each.Second.Partitions)
+            replies.Where(reply => reply.Error == ErrorCode.None).SelectMany(reply => reply.Partitions ?? [])
         );
         ListGroupsReply? failed = replies.FirstOrDefault(reply => reply.Error != ErrorCode.None);
         // During a leader change, two nodes may report the same group.

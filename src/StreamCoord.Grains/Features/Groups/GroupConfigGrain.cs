@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
@@ -13,7 +12,6 @@ namespace StreamCoord.Grains.Groups;
 [SiloLocalPlacement, GrainType("groupconfig")]
 internal sealed partial class GroupConfigGrain(
     GroupConfigStore store,
-    CapabilityGate capabilities,
     ILogger<GroupConfigGrain> logger,
     IEnumerable<IGroupConfigRule> rules,
     IEventLog? events = null
@@ -48,10 +46,6 @@ internal sealed partial class GroupConfigGrain(
                 {
                     return GroupConfigReply.Refused(ErrorCode.InvalidUpdateVersion, ChangeTickets.RefusalMessage);
                 }
-                if (capabilities.FindObstacle(capabilities.Own.OfGroup(changed.Except(present))) is { } obstacle)
-                {
-                    return GroupConfigReply.Refused(ErrorCode.InvalidConfig, obstacle);
-                }
                 foreach (IGroupConfigRule rule in rules)
                 {
                     if (await rule.CheckAsync(GroupId, changes, changed) is { } problem)
@@ -59,7 +53,6 @@ internal sealed partial class GroupConfigGrain(
                         return GroupConfigReply.Refused(ErrorCode.InvalidConfig, problem);
                     }
                 }
-                await capabilities.RecordAsync(validateOnly ? [] : capabilities.Own.OfGroup(changed));
                 if (validateOnly || (changed.Count == 0 && !version.Exists) || await store.TryWriteAsync(GroupId, changed, version))
                 {
                     if (!validateOnly)

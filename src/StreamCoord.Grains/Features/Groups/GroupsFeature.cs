@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -15,16 +14,6 @@ internal sealed class GroupsFeature : IFeature
 {
     /// <summary>Kafka's <c>offsets.topic.segment.bytes</c>. Small segments are compacted sooner, so coordinators load less.</summary>
     private const int SegmentBytes = 100 * 1024 * 1024;
-
-    /// <summary>An older coordinator does not serve them.</summary>
-    public static Capability StreamsGroups { get; } =
-        new("streams-groups", "Move the Kafka Streams applications to group.protocol=classic, and remove streams.* from all groups.")
-        {
-            UsedBy = GroupType.Streams,
-            IsGroupSetting = (name, _) => name.StartsWith(StreamsGroupConfigs.Prefix, StringComparison.Ordinal),
-        };
-
-    public IEnumerable<Capability> Capabilities => [StreamsGroups];
 
     public object ReadOptions(IOptionReader reader)
     {
@@ -59,7 +48,6 @@ internal sealed class GroupsFeature : IFeature
         services.AddSingleton<KeptOffsets>().AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<KeptOffsets>());
         services.AddSingleton<VisibleTopics>().AddSingleton<GroupServices>();
         services.AddSingleton<IResetPlanner, ResetPlanner>().AddSingleton<IRecordSkips, RecordSkips>();
-        services.AddSingleton<ICapabilityUser, TopicCapabilities>().AddSingleton<ICapabilityUser, GroupCapabilities>();
         services.AddSingleton<CoordinatorCoverage>();
         services.AddParticipant<OffsetsPartitions>();
         services.AddParticipant<GroupMaintenance>();

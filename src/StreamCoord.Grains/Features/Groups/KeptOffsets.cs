@@ -92,8 +92,9 @@ internal sealed class KeptOffsets(
         NodeOffsets[] replies = await Task.WhenAll(
             asked.Select(node => grains.GetGrain<ILedGroupCatalogueGrain>(NodeKey.Of(node, "")).ListOffsets(topic.Name, topic.TopicId))
         );
-        var searched = asked.Zip(replies).ToDictionary(each => each.First, IReadOnlyList<int>? (each) => each.Second.Searched);
-        return coverage.FindGap(CoordinatorTopics.ConsumerOffsets, searched) is { } gap ? throw new IOException(gap) : replies;
+        return coverage.FindGap(CoordinatorTopics.ConsumerOffsets, replies.SelectMany(reply => reply.Searched)) is { } gap
+            ? throw new IOException(gap)
+            : replies;
     }
 
     // A later commit would publish the transaction's output without its offsets. Returns true while one of them has not ended.

@@ -22,7 +22,7 @@ internal sealed record NodeOffsets([property: Id(0)] SavedOffset[] Offsets, [pro
     [Id(2)]
     public string[]? Unstable { get; init; }
 
-    /// <summary>The producers of those transactions. Null from older silos.</summary>
+    /// <summary>The producers of those transactions.</summary>
     [Id(3)]
     public long[]? Producers { get; init; }
 }

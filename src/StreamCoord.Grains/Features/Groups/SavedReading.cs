@@ -2,7 +2,7 @@ using StreamCoord.Groups;
 
 namespace StreamCoord.Grains.Groups;
 
-/// <summary>The <see cref="KeyedReading"/> of an offset that is saved for an undo. Stored as JSON, which older silos skip.</summary>
+/// <summary>The <see cref="KeyedReading"/> of an offset that is saved for an undo. Stored as JSON.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.SavedReading")]
 internal sealed record SavedReading([property: Id(0)] int PartitionCount, [property: Id(1)] long Stray)
 {

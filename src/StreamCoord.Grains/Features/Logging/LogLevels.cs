@@ -6,8 +6,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Grains.Logging;
 
 /// <inheritdoc cref="ILogLevels"/>
-internal sealed class LogLevels(IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests, IEventLog events)
-    : ILogLevels
+internal sealed class LogLevels(IGrainFactory grains, IClusterNodes nodes, IEventLog events) : ILogLevels
 {
     public async Task<IReadOnlyList<LoggerLevel>> DescribeAsync(NodeId broker) => await GrainOf(broker).Describe();
 
@@ -26,7 +25,7 @@ internal sealed class LogLevels(IGrainFactory grains, IClusterNodes nodes, IClus
     }
 
     private INodeLoggingGrain GrainOf(NodeId broker) =>
-        nodes.WithGrain(manifests, NodeLoggingGrain.TypeName).Contains(broker)
+        nodes.Running.Contains(broker)
             ? grains.GetGrain<INodeLoggingGrain>(NodeKey.Of(broker, ""))
-            : throw new IOException($"Broker {broker} is not running, or runs a version that cannot change its log levels.");
+            : throw new IOException($"Broker {broker} is not running.");
 }

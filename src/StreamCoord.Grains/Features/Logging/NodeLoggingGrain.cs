@@ -18,11 +18,9 @@ internal interface INodeLoggingGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeLoggingGrain"/>
-[NodePlacement, GrainType(TypeName)]
+[NodePlacement, GrainType("node-logging")]
 internal sealed class NodeLoggingGrain(LevelOverrides levels, ILoggerFactory loggers) : Grain, INodeLoggingGrain
 {
-    public const string TypeName = "node-logging";
-
     public Task<LoggerLevel[]> Describe() => Task.FromResult(levels.Describe(loggers));
 
     public Task<string?> Alter(ConfigChange[] changes, bool validateOnly)

@@ -45,8 +45,6 @@ internal sealed class MirrorAdministration(MirrorServices services, MirrorCheck 
             ? throw new MirrorException(ErrorCode.InvalidRequest, "A mirror's name takes up to 249 letters, digits, '.', '_' and '-'.")
         : command.TimeoutMs is < 1 or > MirrorCommand.TimeoutMsMax
             ? throw new MirrorException(ErrorCode.InvalidRequest, "The timeout must be above zero, and at most an hour.")
-        : services.Capabilities.FindObstacle(MirrorCapabilities.Of(command.Source)) is { } obstacle
-            ? throw new MirrorException(ErrorCode.InvalidRequest, obstacle)
         : await CommandAsync(name, command);
 
     private async Task<MirrorStatus> CommandAsync(string name, MirrorCommand command)

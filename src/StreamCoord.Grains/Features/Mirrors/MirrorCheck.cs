@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Cluster;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka.Client;
@@ -44,13 +43,6 @@ internal sealed class MirrorCheck(MirrorServices services)
             (await services.Tree.ListAsync(MirrorStore.Root)).Count < MirrorsMax,
             $"A cluster has at most {MirrorsMax} mirrors. Delete one."
         );
-        NodeId[] older =
-        [
-            .. services
-                .Nodes.Alive.Select(replica => replica.Node)
-                .Except(services.Nodes.WithGrain(services.Manifests, MirrorTaskGrain.TypeName)),
-        ];
-        Require(older.Length == 0, $"Node {string.Join(", ", older)} runs a version without mirrors. Upgrade all silos first.");
     }
 
     /// <summary>Throws for what must be corrected before a mirror is created. Also returns the problems with its znodes.</summary>

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Replicas;
@@ -21,12 +20,10 @@ namespace StreamCoord.Grains.Mirrors;
 internal sealed record MirrorServices(
     ServiceTree Tree,
     SourceSecrets Secrets,
-    CapabilityGate Capabilities,
     RemoteClusters Remotes,
     IClusterStore Cluster,
     IGrainFactory Grains,
     IClusterNodes Nodes,
-    IClusterManifestProvider Manifests,
     ClusterIdentity Identity,
     ReplicaRegistry Replicas,
     ReplicaConfigs Configs,

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -11,19 +10,12 @@ namespace StreamCoord.Grains.Mirrors;
 /// <summary>Copies topics, groups and znodes from and to other clusters. Requires schemas, groups and share groups.</summary>
 internal sealed class MirrorsFeature : IFeature
 {
-    /// <summary>An older silo drops these settings of a mirror's source.</summary>
-    public static Capability MirrorLogins { get; } =
-        new("streamcoord-mirror-kerberos-oauth", "Delete the mirrors that log in with Kerberos or OAuth, or give them another login.");
-
-    public IEnumerable<Capability> Capabilities => [MirrorLogins];
-
     public void AddToEveryHost(IServiceCollection services) => services.AddSingleton<ITopicRule, MirrorTopicRule>();
 
     public void AddServices(IServiceCollection services, BrokerSetup setup)
     {
         services.AddSingleton(setup.Get<KerberosInitiatorFactory>()).AddSingleton<RemoteClusters>();
         services.AddSingleton<SourceSecrets>();
-        services.AddSingleton<ICapabilityUser, MirrorCapabilities>();
         services.AddSingleton<MirrorMetrics>();
         services.AddSingleton<IZNodeMirrors, ZNodeMirrors>();
         services.AddSingleton<MirrorServices>();

@@ -23,21 +23,13 @@ internal sealed class ClockCheck : BackgroundJob, IProblemSource, IClockConfirma
 
     private readonly ServiceClock? _clock;
     private readonly IClusterNodes _nodes;
-    private readonly IClusterManifestProvider _manifests;
     private readonly IGrainFactory _grains;
     private readonly Attempts _attempts;
 
-    public ClockCheck(
-        IClusterNodes nodes,
-        IClusterManifestProvider manifests,
-        IGrainFactory grains,
-        Attempts attempts,
-        TimeProvider time,
-        ILogger<ClockCheck> logger
-    )
+    public ClockCheck(IClusterNodes nodes, IGrainFactory grains, Attempts attempts, TimeProvider time, ILogger<ClockCheck> logger)
         : base(new JobSchedule(time is ServiceClock { UnconfirmedGap: not null } ? 2_000 : 0), time, logger)
     {
-        (_clock, _nodes, _manifests, _grains, _attempts) = (time as ServiceClock, nodes, manifests, grains, attempts);
+        (_clock, _nodes, _grains, _attempts) = (time as ServiceClock, nodes, grains, attempts);
         _clock?.AwaitsConfirmation = true;
     }
 
@@ -56,7 +48,7 @@ internal sealed class ClockCheck : BackgroundJob, IProblemSource, IClockConfirma
 
     public async Task<bool> TryConfirmAsync(NodeId node)
     {
-        bool isKnown = node == _nodes.Self || _nodes.WithGrain(_manifests, NodeClockGrain.TypeName).Contains(node);
+        bool isKnown = _nodes.Running.Contains(node);
         await (isKnown ? ClockOf(node).Confirm() : Task.CompletedTask);
         return isKnown;
     }
@@ -69,7 +61,7 @@ internal sealed class ClockCheck : BackgroundJob, IProblemSource, IClockConfirma
             return;
         }
         await _attempts.TryEachAsync(
-            _nodes.WithGrain(_manifests, NodeClockGrain.TypeName).Where(node => node != _nodes.Self),
+            _nodes.Running.Where(node => node != _nodes.Self),
             node => $"Node {node}",
             async node =>
             {

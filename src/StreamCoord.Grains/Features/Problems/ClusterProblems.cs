@@ -31,7 +31,6 @@ internal sealed class ClusterProblems(
         SubjectKinds.Cluster,
         "Their problems and figures are missing here."
     );
-    private static readonly ProblemKind Older = new("silo-older", SubjectKinds.Broker, "A silo of an older version reports this.");
 
     // Measures only the topics that groups read, so that it opens no other log.
     private readonly SharedSnapshot _snapshot = new(() => survey.TakeAsync([]), images, time);
@@ -70,7 +69,7 @@ internal sealed class ClusterProblems(
     public IReadOnlyList<ClusterProblem> List(ClusterSnapshot snapshot) =>
         ProblemLedger.Join([
             .. ListOwn(),
-            .. snapshot.Nodes.Where(node => node.Key != survey.Self).SelectMany(node => ReportOf(node.Key, node.Value)),
+            .. snapshot.Nodes.Where(node => node.Key != survey.Self).SelectMany(node => node.Value.Reported),
             .. from node in snapshot.Silent
             select Silent.Of(node, $"Broker {node} does not report its figures. It may be down or overloaded.", "cluster status"),
             .. Unread.OfEach("", [DescribeUnread(snapshot)], "cluster status"),
@@ -102,9 +101,6 @@ internal sealed class ClusterProblems(
         snapshot.AreGroupsIncomplete ? "Some groups have no coordinator that reports."
         : snapshot.Nodes.Values.Any(node => node.LacksTransactions) ? "Some transactions have no coordinator that reports."
         : null;
-
-    private static IEnumerable<ClusterProblem> ReportOf(NodeId node, NodeHealth health) =>
-        health.Reported ?? Older.OfEach(node, [health.DatabaseOutage, .. health.Problems ?? []]);
 
     private IEnumerable<Measurement<int>> Measure()
     {

@@ -5,7 +5,7 @@ using StreamCoord.Grains.Cluster;
 
 namespace StreamCoord.Grains.Problems;
 
-/// <summary>The wall clock of one node. Key: <see cref="NodeKey"/> of the node. Older silos lack it.</summary>
+/// <summary>The wall clock of one node. Key: <see cref="NodeKey"/> of the node.</summary>
 [Alias("StreamCoord.INodeClockGrain")]
 internal interface INodeClockGrain : IGrainWithStringKey
 {
@@ -19,11 +19,9 @@ internal interface INodeClockGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeClockGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("node-clock")]
 internal sealed class NodeClockGrain(TimeProvider time, IClusterNodes nodes, IEventLog? events = null) : Grain, INodeClockGrain
 {
-    public const string TypeName = "node-clock";
-
     private bool IsInDoubt => time is ServiceClock clock && (clock.UnconfirmedGap is not null || clock.UnconfirmedJump > TimeSpan.Zero);
 
     public Task<long?> FindTrustedMs() => Task.FromResult<long?>(IsInDoubt ? null : time.Read().NowMs);

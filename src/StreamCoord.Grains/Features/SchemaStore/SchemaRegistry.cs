@@ -18,7 +18,6 @@ internal sealed class SchemaRegistry(
     SchemaParser parser,
     ReplicaRegistry replicas,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     IGrainFactory grains,
     TopicOptions defaults,
     BrokerSettingsInForce settings,
@@ -63,14 +62,9 @@ internal sealed class SchemaRegistry(
     {
         TopicId topicId = (await topic.SyncAsync()).TopicId ?? await CreateTopicAsync();
         Leadership.LeadershipRow? row = await replicas.FindRowAsync(topicId, 0);
-        return
-            (row?.LeaderNode ?? row?.InSync.Members[0].Node) is { } node
-            && (node == nodes.Self || nodes.WithGrain(manifests, SchemaWriterGrain.TypeName).Contains(node))
+        return (row?.LeaderNode ?? row?.InSync.Members[0].Node) is { } node && nodes.Running.Contains(node)
             ? node
-            : throw new RegistryException(
-                RegistryError.NoLeader,
-                $"The leader of '{parser.Options.Topic}' is offline, or has not been upgraded. Retry later."
-            );
+            : throw new RegistryException(RegistryError.NoLeader, $"The leader of '{parser.Options.Topic}' is offline. Retry later.");
     }
 
     private async Task<TopicId> CreateTopicAsync()

@@ -15,11 +15,9 @@ internal interface ISchemaWriterGrain : IGrainWithStringKey
     Task<(int Error, string Text)> Write(string command);
 }
 
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("schema-writer")]
 internal sealed class SchemaWriterGrain(SchemaWriter writer) : Grain, ISchemaWriterGrain
 {
-    public const string TypeName = "schema-writer";
-
     public async Task<(int Error, string Text)> Write(string command)
     {
         try

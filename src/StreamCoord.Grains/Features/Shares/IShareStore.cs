@@ -1,6 +1,4 @@
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Groups;
-using StreamCoord.Grains.Jobs;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
 
@@ -9,9 +7,6 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>What a share partition's leader needs from its group: the settings, and a place for its state. Thread-safe.</summary>
 internal interface IShareStore
 {
-    /// <summary>Whether all silos have <see cref="SharesFeature.JobHandling"/>.</summary>
-    bool AreAllUpgraded { get; }
-
     /// <inheritdoc cref="GroupConfigStore.SettingsOf"/>
     ShareSettings SettingsOf(string groupId);
 
@@ -35,13 +30,8 @@ internal interface IShareStore
 }
 
 /// <summary>Keeps the state at the group's coordinator.</summary>
-internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs, CapabilityGate capabilities, Attempts attempts)
-    : IShareStore
+internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore configs) : IShareStore
 {
-    private static readonly CapabilityUse Use = SharesFeature.JobHandling.For("A queue");
-
-    public bool AreAllUpgraded => capabilities.FindObstacle(Use) is null;
-
     public ShareSettings SettingsOf(string groupId) => configs.SettingsOf(groupId);
 
     public bool IsSuspended(string groupId) => configs.Find(groupId).IsIncomplete;
@@ -53,10 +43,6 @@ internal sealed class CoordinatorShareStore(ShareRoutes routes, GroupConfigStore
         if (IsSuspended(groupId))
         {
             return new(ErrorCode.CoordinatorNotAvailable, IShareStore.DescribeSuspension(groupId));
-        }
-        if (AreAllUpgraded && await attempts.TryAsync(() => capabilities.RecordAsync(Use)) is { } failure)
-        {
-            return new(ErrorCode.CoordinatorNotAvailable, failure);
         }
         return await routes.ToCoordinatorAsync(
             groupId,

@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
@@ -14,7 +13,6 @@ namespace StreamCoord.Grains.Shares;
 /// </summary>
 internal sealed class SharePartitions(
     ShareRoutes routes,
-    CapabilityGate capabilities,
     TopicImages topics,
     GroupConfigStore configs,
     IGrainFactory grains,
@@ -94,20 +92,10 @@ internal sealed class SharePartitions(
         Task.WhenAll(partitions.Select(partition => CallAsync(groupId, partition, leader => leader.Release(memberId))));
 
     public Task<JobList> ListAsync(string groupId, SharePartitionId partition, JobQuery query) =>
-        HandleAsync(groupId, partition, leader => leader.List(query), JobList.Refused);
+        routes.ToLeaderAsync(groupId, partition, leader => leader.List(query), JobList.Refused);
 
     public Task<JobChangeReply> ChangeAsync(string groupId, SharePartitionId partition, JobChange change) =>
-        HandleAsync(groupId, partition, leader => leader.Change(change), JobChangeReply.Refused);
-
-    private Task<T> HandleAsync<T>(
-        string groupId,
-        SharePartitionId partition,
-        Func<ISharePartitionGrain, Task<T>> call,
-        Func<ErrorCode, string, T> refuse
-    ) =>
-        capabilities.FindObstacle(SharesFeature.JobHandling.For("Listing or changing jobs")) is { } obstacle
-            ? Task.FromResult(refuse(ErrorCode.UnsupportedVersion, obstacle))
-            : routes.ToLeaderAsync(groupId, partition, call, refuse);
+        routes.ToLeaderAsync(groupId, partition, leader => leader.Change(change), JobChangeReply.Refused);
 
     private Task<TakenRecords> TakeFromAsync(string groupId, SharePartitionId partition, TakeRequest request) =>
         routes.ToLeaderAsync(

@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>
 /// Calls a share group's coordinator and its partitions' leaders. An unreachable silo gives a retriable error. Thread-safe.
 /// </summary>
-internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grains, IClusterNodes nodes, IClusterManifestProvider manifests)
+internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grains, IClusterNodes nodes)
 {
     private const int ReferencesMax = 10_000;
 
@@ -48,9 +48,9 @@ internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grai
     {
         try
         {
-            return node == nodes.Self || nodes.WithGrain(manifests, IShareGroupGrain.GrainType).Contains(node)
+            return node == nodes.Self || nodes.Find(node) is not null
                 ? await call(Find<TGrain>(node, groupId, partition))
-                : refuse(away, $"Node {node} is down, or runs a version without share groups. Try again.");
+                : refuse(away, $"Node {node} is down. Try again.");
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {

@@ -16,7 +16,7 @@ internal sealed class TablePreviews(TableServices services, TopicStore store, Br
 {
     public async Task<ProposedTable?> ProposeAsync(string topic, string? mode, CancellationToken stop)
     {
-        await (services.Layouts.FindObstacle() is { } obstacle ? throw new TableException(obstacle) : services.Nodes.SyncAsync());
+        await services.Nodes.SyncAsync();
         if (await store.ReadAsync(topic) is not { IsBeingDeleted: false } stored)
         {
             return null;

@@ -12,7 +12,6 @@ internal sealed record TableServices(
     TableNodes Nodes,
     TableStores Stores,
     TableThreads Threads,
-    TableLayouts Layouts,
     TopicImages Images,
     ISchemaRegistry Schemas,
     IGrainFactory Grains,
@@ -44,7 +43,6 @@ internal sealed record TableServices(
             Compute = Threads.RunAsync,
             IsUpsert = topic.Mode == TableModes.Upsert,
             RetentionMs = topic.RetentionMs,
-            ChooseLayout = Layouts.ChooseAsync,
             Decodes = topic.Decodes,
             Partitioning = topic.Partitioning,
         };

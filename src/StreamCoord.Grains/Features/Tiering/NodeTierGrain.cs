@@ -18,12 +18,11 @@ internal interface INodeTierGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="INodeTierGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("node-tier")]
 internal sealed class NodeTierGrain(Attempts attempts, TierSetup? setup = null, TierJob? job = null, TierFolder? folder = null)
     : Grain,
         INodeTierGrain
 {
-    public const string TypeName = "node-tier";
     public const string NoTier = "It has no tier. Start all silos with --tier s3://bucket/prefix, or with a directory that they share.";
 
     public Task<TierStatus> Describe(string? topic) =>

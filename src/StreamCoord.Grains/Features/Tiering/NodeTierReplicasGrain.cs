@@ -27,11 +27,9 @@ internal interface INodeTierReplicasGrain : IGrainWithStringKey
 internal sealed record LocalPart([property: Id(0)] Offset Start, [property: Id(1)] long SizeBytes);
 
 /// <inheritdoc cref="INodeTierReplicasGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("node-tier-replicas")]
 internal sealed class NodeTierReplicasGrain(ReplicaRegistry replicas, TierJob? job = null) : Grain, INodeTierReplicasGrain
 {
-    public const string TypeName = "node-tier-replicas";
-
     public async Task<LocalPart?> FindLocalPart(TopicId topicId, int partition)
     {
         if (await replicas.FindAsync(topicId, partition) is not { Log: var log })

@@ -6,13 +6,7 @@ using StreamCoord.Log.Tiering;
 namespace StreamCoord.Grains.Tiering;
 
 /// <summary>Asks the replicas of a tiered partition, on any silo. Thread-safe. Calls throw <see cref="IOException"/>.</summary>
-internal sealed class TierReplicas(
-    IGrainFactory grains,
-    IClusterNodes nodes,
-    IClusterManifestProvider manifests,
-    LeadershipCache rows,
-    Attempts attempts
-)
+internal sealed class TierReplicas(IGrainFactory grains, IClusterNodes nodes, LeadershipCache rows, Attempts attempts)
 {
     /// <summary>Returns what a node's disk has of a partition, or null if it has no replica.</summary>
     public Task<LocalPart?> FindLocalPartAsync(NodeId node, TierPartition partition) =>
@@ -48,9 +42,9 @@ internal sealed class TierReplicas(
     {
         try
         {
-            return nodes.WithGrain(manifests, NodeTierReplicasGrain.TypeName).Contains(node)
+            return nodes.Running.Contains(node)
                 ? await call(grains.GetGrain<INodeTierReplicasGrain>(NodeKey.Of(node, "")))
-                : throw new IOException($"Node {node} is down or runs an older version.");
+                : throw new IOException($"Node {node} is down.");
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {

@@ -11,7 +11,6 @@ namespace StreamCoord.Grains.Tiering;
 internal sealed class Tiers(
     IGrainFactory grains,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     MetadataStart start,
     TierTree tree,
     TierPins pins,
@@ -33,8 +32,6 @@ internal sealed class Tiers(
 
     private Tier Tier => tier ?? throw new IOException($"Node {nodes.Self}: {NodeTierGrain.NoTier}");
 
-    private IEnumerable<NodeId> Upgraded => nodes.WithGrain(manifests, NodeTierGrain.TypeName);
-
     public async Task<TierStatus> DescribeAsync(string? topic)
     {
         if (catalog is null)
@@ -42,8 +39,8 @@ internal sealed class Tiers(
             return new TierStatus(null, [], []);
         }
         TierStatus[] all = await Task.WhenAll(
-            Upgraded
-                .OrderBy(node => node.Value)
+            nodes
+                .Running.OrderBy(node => node.Value)
                 .Select(async node =>
                 {
                     var status = new TierStatus(null, [], []);
@@ -96,10 +93,10 @@ internal sealed class Tiers(
                 .OrderBy(node => node.Value)
                 .Select(async node =>
                 {
-                    string? obstacle = "It runs a version without tiered storage. Upgrade all silos first.";
-                    string? failure = Upgraded.Contains(node)
-                        ? await attempts.TryAsync(async () => obstacle = await GrainOf(node).FindObstacle().WaitAsync(CheckTimeout, time))
-                        : null;
+                    string? obstacle = null;
+                    string? failure = await attempts.TryAsync(async () =>
+                        obstacle = await GrainOf(node).FindObstacle().WaitAsync(CheckTimeout, time)
+                    );
                     return (failure ?? obstacle) is { } reason ? $"Tiering cannot be turned on because of node {node}. {reason}" : null;
                 })
         );
@@ -188,7 +185,7 @@ internal sealed class Tiers(
 
     private async Task<string?> FindMissingTierAsync()
     {
-        IEnumerable<NodeId> asked = await tree.FindAsync(TierTree.Root) is null ? [] : Upgraded;
+        IEnumerable<NodeId> asked = await tree.FindAsync(TierTree.Root) is null ? [] : nodes.Running;
         TierStatus[] all = await Task.WhenAll(asked.Select(node => GrainOf(node).Describe(null)));
         return Array.Find(all, status => status.Partitions.Length > 0) is { } used
             ? $"The cluster has tiered topics. Start this silo with --tier {used.Location}."

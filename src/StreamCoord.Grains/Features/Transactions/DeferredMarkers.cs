@@ -1,6 +1,5 @@
 using System.Text.Json;
 using System.Text.Json.Serialization;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Topics;
@@ -16,11 +15,10 @@ internal sealed class DeferredMarkers(
     DeletedTopicCache cache,
     DeletedTopicStore deleted,
     TopicStore store,
-    CapabilityGate capabilities,
     LeadershipCache rows,
     IClusterNodes nodes,
     IGrainFactory grains
-) : INamedTopicState, ICapabilityUser
+) : INamedTopicState
 {
     private const string Kind = "marker";
 
@@ -39,7 +37,7 @@ internal sealed class DeferredMarkers(
 
     /// <summary>Returns why a topic cannot return now, or null.</summary>
     public async Task<string?> FindObstacleAsync(DeletedTopic topic) =>
-        rows.RowsOf(topic.TopicId).FirstOrDefault(IsOffline) is { } row && await HasAnyAsync(topic)
+        rows.RowsOf(topic.TopicId).FirstOrDefault(IsOffline) is { } row && await deleted.ReadAttachedAsync(topic, Kind).AnyAsync()
             ? $"Partition {row.Partition} of the deleted topic '{topic.Name}' is offline, so its transactions cannot be ended. "
                 + $"Start node {string.Join(" or ", row.Replicas)}, and try again."
             : null;
@@ -55,21 +53,14 @@ internal sealed class DeferredMarkers(
         }
     }
 
-    public async Task<IEnumerable<Capability>> ListUsedAsync() =>
-        await cache.Kept.ToAsyncEnumerable().AnyAsync((topic, _) => HasAnyAsync(topic)) ? [TransactionsFeature.MarkerDeferral] : [];
-
-    private ValueTask<bool> HasAnyAsync(DeletedTopic topic) => deleted.ReadAttachedAsync(topic, Kind).AnyAsync();
-
     private async Task<bool> TryDeferAsync(DeletedTopic topic, string name, ProducerMarker marker)
     {
-        CapabilityUse use = TransactionsFeature.MarkerDeferral.For("Deferring a transaction's marker");
         // Until the name is free, some leader may still accept the producer's next transaction.
         bool isHidden = await store.ReadAsync(topic.Name) is not { } stored || DeletedTopic.IdOf(stored.Czxid) != topic.Id;
-        if (!isHidden || topic.State != DeletionState.Kept || capabilities.FindObstacle(use) is not null)
+        if (!isHidden || topic.State != DeletionState.Kept)
         {
             return false;
         }
-        await capabilities.RecordAsync(use);
         return await deleted.TryAttachOnceAsync(
             topic,
             name,

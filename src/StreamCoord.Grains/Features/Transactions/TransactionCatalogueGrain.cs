@@ -26,10 +26,7 @@ internal sealed class TransactionCatalogueGrain(IClusterNodes nodes, ClusterIden
         ListTransactionsReply[] replies = await Task.WhenAll(asked.Select(ListAsync));
         string? gap = coverage.FindGap(
             CoordinatorTopics.TransactionState,
-            asked
-                .Zip(replies)
-                .Where(each => each.Second.Error == ErrorCode.None)
-                .ToDictionary(each => each.First, each => each.Second.Partitions)
+            replies.Where(reply => reply.Error == ErrorCode.None).SelectMany(reply => reply.Partitions ?? [])
         );
         ListTransactionsReply? failed = replies.FirstOrDefault(reply => reply.Error != ErrorCode.None);
         // During a leader change, two nodes may report the same id.

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Transactions;
 /// ballot, which is created before anyone knows its name and is deleted with the vote. A producer's multi that arrives after the
 /// transaction has ended therefore fails. Thread-safe.
 /// </summary>
-internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options, IdSource newId, TimeProvider time)
+internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options, IdSource newId)
 {
     public const string ParentPath = "/streamcoord/votes";
 
@@ -19,14 +19,11 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options,
     private const long BallotTtlMs = 24 * 60 * 60 * 1_000;
     private const long AbortTtlMs = 30 * BallotTtlMs;
 
-    private static readonly TimeSpan ProbeInterval = TimeSpan.FromSeconds(5);
-
     // Any client that knows a vote's path can vote, but clients cannot list the paths.
     private readonly string _parent = options.ServiceRoot.ToAbsolute(ParentPath);
     private static readonly AclEntry[] CreateOnly = [new(ZNodePermissions.Create, "world", "anyone")];
 
     private volatile bool _hasParent;
-    private long _probed = time.GetTimestamp() - (time.TimestampFrequency * (long)ProbeInterval.TotalSeconds);
 
     /// <summary>Creates a ballot and returns the path of its vote, or null if the tree is unavailable.</summary>
     public async ValueTask<string?> PrepareAsync()
@@ -39,12 +36,7 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options,
             _hasParent = false;
             return null;
         }
-        if (await MayClientsVoteAsync(ballot + InBallot))
-        {
-            return ballot + InBallot;
-        }
-        await DiscardAsync(ballot + InBallot);
-        return $"{_parent}/{newId():N}";
+        return ballot + InBallot;
     }
 
     /// <summary>Deletes a ballot that no transaction uses.</summary>
@@ -79,24 +71,8 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options,
         return (await AskAsync(new MultiOperation([new DeleteOperation(path), .. rest]))).Error is ZNodeError.Ok or ZNodeError.NoNode;
     }
 
-    // Null for a vote that an older silo has named, or that an older silo must accept.
+    // Null for a vote without a ballot, which the stored state of an earlier release can name.
     private static string? BallotOf(string path) => path.EndsWith(InBallot, StringComparison.Ordinal) ? path[..^InBallot.Length] : null;
-
-    // With authorization, an older leader of the tree lets clients vote only without a ballot. A multi that votes twice always fails.
-    private async ValueTask<bool> MayClientsVoteAsync(string path)
-    {
-        if (time.GetElapsedTime(Volatile.Read(ref _probed)) < ProbeInterval)
-        {
-            return true;
-        }
-        var probe = new MultiOperation([TransactionVote.For(path), TransactionVote.For(path)]);
-        if ((await AskAsync(() => tree.RequestAsync(ZNodeCaller.Anonymous, probe))).Results is [{ Error: ZNodeError.NoAuth }, ..])
-        {
-            return false;
-        }
-        Volatile.Write(ref _probed, time.GetTimestamp());
-        return true;
-    }
 
     private Task<ZNodeReply> AskAsync(WriteOperation write) => AskAsync(() => tree.RequestAsync(ZNodeCaller.Service, write));
 

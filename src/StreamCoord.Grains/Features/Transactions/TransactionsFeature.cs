@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -15,12 +14,6 @@ internal sealed class TransactionsFeature : IFeature
 {
     /// <summary>Kafka's <c>transaction.state.log.segment.bytes</c>.</summary>
     private const int SegmentBytes = 100 * 1024 * 1024;
-
-    /// <summary>An older silo would let a deleted topic return without its <see cref="DeferredMarkers"/>.</summary>
-    public static Capability MarkerDeferral { get; } =
-        new("streamcoord-deferred-markers", "Undo or purge the deleted topics that 'streamcoord undo' lists.");
-
-    public IEnumerable<Capability> Capabilities => [MarkerDeferral];
 
     public object ReadOptions(IOptionReader reader) => reader.Bind(new TransactionOptions());
 
@@ -46,7 +39,6 @@ internal sealed class TransactionsFeature : IFeature
         services.AddSingleton<TransactionMarkers>().AddSingleton<DeletedTopicMarkers>();
         services.AddSingleton<DeferredMarkers>();
         services.AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<DeferredMarkers>());
-        services.AddSingleton<ICapabilityUser>(provider => provider.GetRequiredService<DeferredMarkers>());
         services.AddSingleton<TransactionVotes>();
         services.AddParticipant<TransactionPartitions>();
         services.AddParticipant<TransactionMaintenance>();

@@ -7,37 +7,24 @@ using StreamCoord.Shares;
 
 namespace StreamCoord.Grains.Undo;
 
-/// <summary>A change of a group, and the node whose coordinator has saved it. Without a node, the audit has it. Immutable.</summary>
-internal sealed record ListedChange(SavedChange Change, NodeId? Node)
+/// <summary>A change of a group, and the node whose coordinator has saved it. Immutable.</summary>
+internal sealed record ListedChange(SavedChange Change, NodeId Node)
 {
     public string Id => $"{SubjectKinds.Group[0]}{Change.Id:n}"[..11];
-
-    public ReplacedOffset[] Audited { get; init; } = [];
 
     /// <summary>For the deletion of a queue, that of the group which keeps track of its dead letters.</summary>
     public ListedChange? Letters { get; init; }
 }
 
 /// <summary>Collects the changes of groups that can be undone. Thread-safe.</summary>
-internal sealed class GroupHistory(
-    AuditedOffsets audited,
-    CoordinatorCoverage coverage,
-    IClusterNodes nodes,
-    IClusterManifestProvider manifests,
-    IGrainFactory grains
-)
+internal sealed class GroupHistory(CoordinatorCoverage coverage, IClusterNodes nodes, IGrainFactory grains)
 {
-    /// <exception cref="IOException">A coordinator or the audit is unavailable.</exception>
+    /// <exception cref="IOException">A coordinator is unavailable.</exception>
     public async Task<IReadOnlyList<ListedChange>> ListAsync()
     {
-        NodeId[] asked = [.. nodes.WithGrain(manifests, SavedChangesGrain.TypeName).Append(nodes.Self).Distinct()];
+        NodeId[] asked = [.. nodes.Running];
         (SavedChange[] Changes, int[] Searched)[] replies = await Task.WhenAll(asked.Select(node => Of(node).List()));
-        var searched = asked.Zip(replies).ToDictionary(each => each.First, IReadOnlyList<int>? (each) => each.Second.Searched);
-        foreach (NodeId older in nodes.Alive.Select(replica => replica.Node))
-        {
-            searched.TryAdd(older, null);
-        }
-        if (coverage.FindGap(CoordinatorTopics.ConsumerOffsets, searched) is { } gap)
+        if (coverage.FindGap(CoordinatorTopics.ConsumerOffsets, replies.SelectMany(reply => reply.Searched)) is { } gap)
         {
             throw new IOException(gap);
         }
@@ -45,15 +32,13 @@ internal sealed class GroupHistory(
         [
             .. asked.Zip(replies).SelectMany(each => each.Second.Changes.Select(change => new ListedChange(change, each.First))),
         ];
-        return [.. JoinLetters(saved), .. await audited.ListAsync()];
+        return [.. JoinLetters(saved)];
     }
 
     /// <summary>Returns no offsets if the change is gone.</summary>
-    public Task<ReplacedOffset[]> ReadAsync(ListedChange listed) =>
-        listed.Node is { } node ? Of(node).Read(listed.Change.GroupId, listed.Change.Id) : Task.FromResult(listed.Audited);
+    public Task<ReplacedOffset[]> ReadAsync(ListedChange listed) => Of(listed.Node).Read(listed.Change.GroupId, listed.Change.Id);
 
-    public Task RemoveAsync(ListedChange listed) =>
-        listed.Node is { } node ? Of(node).Remove(listed.Change.GroupId, listed.Change.Id) : Task.CompletedTask;
+    public Task RemoveAsync(ListedChange listed) => Of(listed.Node).Remove(listed.Change.GroupId, listed.Change.Id);
 
     // One command deletes a queue and then the reader of its letters.
     private static IEnumerable<ListedChange> JoinLetters(ListedChange[] all)

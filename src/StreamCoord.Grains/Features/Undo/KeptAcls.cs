@@ -30,7 +30,7 @@ internal sealed class KeptAcls(DeletedTopicStore deleted, ReturningAcls acls, IS
         }
     }
 
-    // The undo creates the ACLs before it begins, because an older silo may finish it.
+    // The undo creates the ACLs before it begins.
     public Task RestoreAsync(DeletedTopic topic) => Task.CompletedTask;
 
     /// <summary>Returns the saved rules. Null if the topic was deleted without authorization, or by an earlier version.</summary>

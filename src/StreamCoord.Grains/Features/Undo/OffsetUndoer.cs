@@ -133,7 +133,7 @@ internal sealed class OffsetUndoer(
         {
             Require(await group.DeleteOffsets([.. hadOffset[false].Select(each => each.Partition)]), groupId);
         }
-        events.Changed(AuditedOffsets.Undid, Kind, groupId, after: listed.Id);
+        events.Changed("Undid a change of", Kind, groupId, after: listed.Id);
         await history.RemoveAsync(listed);
     }
 

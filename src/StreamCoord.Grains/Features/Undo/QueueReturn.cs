@@ -49,7 +49,7 @@ internal sealed class QueueReturn(GroupHistory history, IGrainFactory grains)
     private async Task RunAsync(ListedChange listed)
     {
         GroupReply reply = await grains
-            .GetGrain<ILedShareGroupGrain>(NodeKey.Of(listed.Node!.Value, listed.Change.GroupId))
+            .GetGrain<ILedShareGroupGrain>(NodeKey.Of(listed.Node, listed.Change.GroupId))
             .Restore(listed.Change.Id);
         OperationRefusedException.ThrowIfFailed(reply.Error, reply.Message);
         await history.RemoveAsync(listed);

@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -14,8 +13,8 @@ internal sealed class UndoFeature : IFeature
     public void AddServices(IServiceCollection services, BrokerSetup setup)
     {
         services.AddSingleton<IUndoer, TopicUndoer>().AddSingleton<IUndoer, OffsetUndoer>().AddSingleton<IUndoer, ZNodeUndoer>();
-        services.AddSingleton<GroupHistory>().AddSingleton<AuditedOffsets>().AddSingleton<QueueReturn>();
-        services.AddSingleton<ZNodeDeletions>().AddSingleton<ICapabilityUser, UndoCapability>();
+        services.AddSingleton<GroupHistory>().AddSingleton<QueueReturn>();
+        services.AddSingleton<ZNodeDeletions>();
         services.AddSingleton<KeptAcls>().AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<KeptAcls>());
         services.AddSingleton<IFormerAcls>(provider => provider.GetRequiredService<KeptAcls>());
         // A host without the job has no period either, because it would keep its deleted topics forever.

@@ -15,29 +15,21 @@ internal interface IUndoSpaceGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="IUndoSpaceGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("undo-space")]
 internal sealed class UndoSpaceGrain(PurgeJob purges) : Grain, IUndoSpaceGrain
 {
-    public const string TypeName = "undo-space";
-
     public Task<bool> FindShortage(TopicId topicId) => purges.WouldPurgeAsync(topicId);
 }
 
 /// <inheritdoc cref="IUndoSpace"/>
-internal sealed class UndoSpace(
-    IGrainFactory grains,
-    IClusterNodes nodes,
-    IClusterManifestProvider manifests,
-    Attempts attempts,
-    TimeProvider time
-) : IUndoSpace
+internal sealed class UndoSpace(IGrainFactory grains, IClusterNodes nodes, Attempts attempts, TimeProvider time) : IUndoSpace
 {
-    /// <summary>A frozen silo must not hold up a deletion. Like an older one, it counts as having room.</summary>
+    /// <summary>A frozen silo must not hold up a deletion. It counts as having room.</summary>
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(2);
 
     public async Task<NodeId?> FindShortNodeAsync(TopicId topicId, IEnumerable<NodeId> holders)
     {
-        NodeId?[] found = await Task.WhenAll(nodes.WithGrain(manifests, UndoSpaceGrain.TypeName).Intersect(holders).Select(AskAsync));
+        NodeId?[] found = await Task.WhenAll(nodes.Running.Intersect(holders).Select(AskAsync));
         return Array.Find(found, node => node is not null);
 
         async Task<NodeId?> AskAsync(NodeId node)

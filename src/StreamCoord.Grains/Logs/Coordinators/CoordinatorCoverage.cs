@@ -13,21 +13,9 @@ internal sealed class CoordinatorCoverage(LeadershipCache rows, InternalTopics t
     /// <summary>Describes the partitions that no node has listed, or returns null. Pure.</summary>
     /// <param name="topicName">The coordinator's topic.</param>
     /// <param name="rows">Its partitions. One that has never had a leader is empty.</param>
-    /// <param name="listed">The partitions that each node has listed. An older silo does not name them, so the rows stand in.</param>
-    public static string? FindGap(
-        string topicName,
-        IEnumerable<LeadershipRow> rows,
-        IReadOnlyDictionary<NodeId, IReadOnlyList<int>?> listed
-    )
-    {
-        HashSet<int> named = [.. listed.Values.SelectMany(partitions => partitions ?? [])];
-        return Describe(
-            topicName,
-            rows.Where(row =>
-                row.LeaderNode is { } leader && !named.Contains(row.Partition) && listed.GetValueOrDefault(leader, []) is not null
-            )
-        );
-    }
+    /// <param name="listed">The partitions that the nodes have listed.</param>
+    public static string? FindGap(string topicName, IEnumerable<LeadershipRow> rows, IEnumerable<int> listed) =>
+        Describe(topicName, rows.Where(row => row.LeaderNode is not null).ExceptBy(listed, row => row.Partition));
 
     /// <summary>
     /// Describes the partitions whose leader is down and that a node must answer for, or returns null. A partition's live replicas answer
@@ -42,12 +30,10 @@ internal sealed class CoordinatorCoverage(LeadershipCache rows, InternalTopics t
         );
 
     /// <summary>Describes the partitions that no node has listed, or returns null.</summary>
-    public string? FindGap(string topicName, IReadOnlyDictionary<NodeId, IReadOnlyList<int>?> listed) =>
-        FindGap(topicName, RowsOf(topicName), listed);
+    public string? FindGap(string topicName, IEnumerable<int> listed) => FindGap(topicName, RowsOf(topicName), listed);
 
     /// <summary>Describes the partitions whose leader is down and that this node must answer for, or returns null.</summary>
-    public string? FindOrphans(string topicName) =>
-        FindOrphans(topicName, RowsOf(topicName), nodes.Alive.Select(replica => replica.Node).Append(nodes.Self).ToHashSet(), nodes.Self);
+    public string? FindOrphans(string topicName) => FindOrphans(topicName, RowsOf(topicName), nodes.Running.ToHashSet(), nodes.Self);
 
     private static string? Describe(string topicName, IEnumerable<LeadershipRow> missing) =>
         missing.Count() is > 0 and var count

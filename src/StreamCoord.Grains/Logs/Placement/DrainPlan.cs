@@ -11,19 +11,16 @@ internal static class DrainPlan
     /// <param name="rows">Every partition.</param>
     /// <param name="node">The node to drain.</param>
     /// <param name="alive">The live nodes.</param>
-    /// <param name="canServe">False if the node runs a version that cannot serve the topic. Null if all nodes can.</param>
     /// <param name="lowersFactor">Whether a partition without another node to go to keeps only its other replicas, if one is live.</param>
     /// <param name="away">The nodes that are down but may return. A partition that one of them could take is not lowered.</param>
     public static IReadOnlyList<(LeadershipRow Row, IReadOnlyList<NodeId> Target)>? Make(
         IReadOnlyCollection<LeadershipRow> rows,
         NodeId node,
         IReadOnlyCollection<PlacedNode> alive,
-        Func<NodeId, TopicId, bool>? canServe = null,
         bool lowersFactor = false,
         IReadOnlyCollection<NodeId>? away = null
     )
     {
-        canServe ??= (_, _) => true;
         HashSet<NodeId> live = [.. alive.Select(other => other.Node)];
         var planner = new PlacementPlanner(
             [.. alive.Where(other => other.Node != node).OrderBy(other => other.Node.Value)],
@@ -40,18 +37,12 @@ internal static class DrainPlan
                 plan.AddRange(live.Contains(node) || target.Count == 1 ? [] : [(row, kept)]);
                 continue;
             }
-            if (planner.Choose(kept, other => canServe(other, row.TopicId)) is not { } found)
+            if (planner.Choose(kept) is not { } found)
             {
                 if (!lowersFactor || !live.Overlaps(kept) || away?.Except(target).Any() == true)
                 {
                     return null;
                 }
-                plan.Add((row, kept));
-                continue;
-            }
-            if (!canServe(found, row.TopicId) && live.Overlaps(kept))
-            {
-                // The older silo adds its own replica when it is upgraded. Only the last live replica moves to it, to keep the records.
                 plan.Add((row, kept));
                 continue;
             }

@@ -14,6 +14,9 @@ internal interface IClusterNodes
     /// <summary>The live nodes, including this one, each with the incarnation of its data directory.</summary>
     IReadOnlySet<ReplicaId> Alive { get; }
 
+    /// <summary>The ids of the live nodes, including this one.</summary>
+    IEnumerable<NodeId> Running => Alive.Select(replica => replica.Node).Distinct();
+
     /// <summary>
     /// False for a short time after this node joins, while nodes that started with it (as after a power failure) may not be visible yet.
     /// </summary>

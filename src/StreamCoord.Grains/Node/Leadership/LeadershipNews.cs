@@ -16,7 +16,7 @@ internal sealed record LeadershipNews(
     [property: Id(8)] IReadOnlyList<NodeId> Removing
 )
 {
-    /// <summary>The eligible leader replicas. Null if sent by an older build.</summary>
+    /// <summary>The eligible leader replicas.</summary>
     [Id(9)]
     public IReadOnlyList<ReplicaId>? Eligible { get; init; }
 

@@ -1,6 +1,6 @@
 namespace StreamCoord.Grains.ZNodes;
 
-/// <summary>The sequencer's call that renews a silo's <see cref="TreeLease"/>. Older silos lack it.</summary>
+/// <summary>The sequencer's call that renews a silo's <see cref="TreeLease"/>.</summary>
 [Alias("StreamCoord.ITreeLeaseGrain"), GrainInterfaceType(TypeName)]
 internal interface ITreeLeaseGrain : IGrainWithStringKey
 {

@@ -18,7 +18,6 @@ internal sealed partial class SessionHeartbeats(
     TreeFeed feed,
     TreeLease lease,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     LeadershipCache rows,
     ZNodeOptions options,
     IHostApplicationLifetime host,
@@ -212,14 +211,10 @@ internal sealed partial class SessionHeartbeats(
             // Orleans would report each of these calls as an error.
             throw new SiloUnavailableException($"Node {node}, which led the znode tree, is not running.");
         }
-        if (nodes is not LoneNode && nodes.WithInterface(manifests, ITreeLeaseGrain.TypeName).Contains(node))
-        {
-            return await factory.GetGrain<ITreeLeaseGrain>(NodeKey.Of(node, IZNodeTreeGrain.TreeName)).Report(_series, sessions);
-        }
-        // An older sequencer checks its lease only for a sync. A standalone one needs none.
-        IZNodeTreeGrain sequencer = grains.Sequencer;
-        IReadOnlyList<SessionId> ended = await sequencer.Touch(sessions);
-        return new ReportReply(nodes is LoneNode ? Zxid.Zero : await sequencer.Sync(), ended);
+        // A standalone silo needs no lease, because no other silo can become the sequencer.
+        return nodes is LoneNode
+            ? new ReportReply(Zxid.Zero, await grains.Sequencer.Touch(sessions))
+            : await factory.GetGrain<ITreeLeaseGrain>(NodeKey.Of(node, IZNodeTreeGrain.TreeName)).Report(_series, sessions);
     }
 
     private void Log(string reason)

@@ -31,7 +31,7 @@ internal sealed class WriteBatcher(ZNodeGrains grains, TreeFeed feed, ZNodeAudit
     // Identifies this process to the sequencer.
     private readonly Guid _series = Guid.NewGuid();
 
-    // The current sequence of batches. Both change on each connect. A sequencer of an older release knows only the id.
+    // The current sequence of batches. Both change on each connect.
     private Guid _sender;
     private long _generation;
 

@@ -102,17 +102,9 @@ internal sealed partial class ClientLogins(
                 "No credentials were provided. Use a Kafka user and password, or a certificate if StreamCoord:Orleans:ClientAuth is set."
             );
         }
-        // An older silo may get this app's calls, and knows only the former spelling. OutsideCallers respells it.
         string subject = DistinguishedNames.Write(certificate.SubjectName);
         return authorization.PrincipalMapping.Map(subject) is { Length: > 0 } name
-            ? (
-                new OutsideCaller(
-                    Principal.User(name == subject ? DistinguishedNames.WriteFormer(certificate.SubjectName) : name),
-                    host,
-                    HasPassword: false
-                ),
-                null
-            )
+            ? (new OutsideCaller(Principal.User(name), host, HasPassword: false), null)
             : (null, $"No rule in StreamCoord:Kafka:PrincipalMappingRules matches the certificate {certificate.Subject}.");
     }
 

@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 
@@ -48,7 +49,7 @@ internal sealed class OutsideCallers(
         }
         if (!caller.HasPassword)
         {
-            caller = caller with { Principal = Principal.TryParse(DistinguishedNames.Respell($"{caller.Principal}"))! };
+            caller = caller with { Principal = Principal.TryParse(PreviousRelease.Respell($"{caller.Principal}"))! };
         }
         if (_known.Count >= RememberedMax)
         {

@@ -37,7 +37,7 @@ internal sealed class SiloRelay(SiloNetwork network)
             await connection.Stream.WriteAsync((byte[])[.. Greeting, (byte)name.Length, .. name], limit.Token);
             byte[] response = new byte[Greeting.Length];
             await connection.Stream.ReadExactlyAsync(response, limit.Token);
-            // An older silo responds with Orleans' preamble.
+            // A port that does not relay responds with Orleans' preamble.
             if (response.SequenceEqual(Greeting))
             {
                 connection.RemoteEndPoint = target;

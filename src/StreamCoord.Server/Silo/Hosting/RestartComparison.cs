@@ -31,7 +31,7 @@ internal sealed class RestartComparison(string dataDirectory, ILoggerFactory log
         {
             return new Comparison();
         }
-        // A voter that runs or has an older version does not compare.
+        // A voter that runs does not compare.
         Hello[] voters = [.. peers.Where(peer => peer.Comparison is not null && member.Members.HasVoter(peer.MemberId))];
         HashSet<int> running = FindRunning(member);
         bool mayHaveRunOn = silent.Any(voter => running.Contains(voter.Node));

@@ -1,6 +1,5 @@
 using StreamCoord.Gateway.ZooKeeper;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Partitions;
 using StreamCoord.Grains.Tiering;
@@ -137,7 +136,7 @@ internal sealed class SiloHost : IAsyncDisposable
         {
             return false;
         }
-        catch (MissingCapabilityException missing)
+        catch (WrongVersionException missing)
         {
             throw await LeaveAsync(missing.Message);
         }

@@ -1,7 +1,6 @@
 using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 
@@ -11,7 +10,7 @@ namespace StreamCoord.Grains.Security;
 /// Stores each delegation token in a znode that only the service can read, and caches all of them. A completed write is durable, and in
 /// this silo's cache. One per silo; thread-safe.
 /// </summary>
-internal sealed class DelegationStore : ICapabilityUser, ILifecycleParticipant<ISiloLifecycle>, IDisposable
+internal sealed class DelegationStore : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     /// <summary>Silos of every version let only the service write below this parent, so no client can plant a token.</summary>
     public const string Root = "/streamcoord/delegation-tokens";
@@ -43,9 +42,6 @@ internal sealed class DelegationStore : ICapabilityUser, ILifecycleParticipant<I
         }
         return [.. ids.Select(id => _cached.GetValueOrDefault(id)).OfType<DelegationToken>()];
     }
-
-    /// <inheritdoc/>
-    public async Task<IEnumerable<Capability>> ListUsedAsync() => await _folder.ListAsync() is [] ? [] : [DelegationFeature.Tokens];
 
     /// <summary>Reads the latest state of a token, and the version with which to change it.</summary>
     public async Task<(DelegationToken? Token, ZNodeVersion Version)> ReadAsync(string id)

@@ -3,7 +3,6 @@ using System.Security.Cryptography;
 using StreamCoord.Clocks;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Security;
@@ -13,15 +12,12 @@ internal sealed class DelegationTokens(
     DelegationStore store,
     SecurityFollower users,
     DelegationOptions options,
-    CapabilityGate capabilities,
     IEventLog events,
     TimeProvider time,
     RestoredTokens? restored = null
 ) : IDelegationTokens, IDisposable
 {
     private const int AttemptsMax = 20;
-
-    private static readonly CapabilityUse Use = DelegationFeature.Tokens.For("A delegation token");
 
     private static readonly DelegationReply Contended = DelegationReply.Refused(
         ErrorCode.RequestTimedOut,
@@ -76,7 +72,7 @@ internal sealed class DelegationTokens(
 
     public async Task<DelegationReply> CreateAsync(DelegationCaller caller, DelegationRequest request)
     {
-        if ((_rules.CheckCaller(caller) ?? CheckUpgrade()) is { } refusal)
+        if (_rules.CheckCaller(caller) is { } refusal)
         {
             return refusal;
         }
@@ -153,9 +149,6 @@ internal sealed class DelegationTokens(
                 + $"expires={DateTimeOffset.FromUnixTimeMilliseconds(token.ExpiresAtMs):u}"
         );
 
-    private DelegationReply? CheckUpgrade() =>
-        capabilities.FindObstacle(Use) is { } obstacle ? DelegationReply.Refused(ErrorCode.DelegationTokenAuthDisabled, obstacle) : null;
-
     private async Task<DelegationReply> StoreNewAsync(DelegationCaller caller, DelegationRequest request)
     {
         if (_rules.CheckRoom(caller.Principal.Name, await store.ListAsync()) is not null)
@@ -171,7 +164,6 @@ internal sealed class DelegationTokens(
         {
             return reply;
         }
-        await capabilities.RecordAsync(Use);
         if (!await store.TryWriteAsync(token, ZNodeVersion.Missing))
         {
             return Contended;

@@ -1,6 +1,5 @@
 using StreamCoord.Clocks;
 using StreamCoord.Events;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Topics;
 using StreamCoord.Undo;
 
@@ -15,7 +14,6 @@ internal sealed class TopicRemoval(
     TopicStore store,
     DeletedTopicStore deleted,
     DeletionSteps steps,
-    CapabilityGate capabilities,
     TopicPlaces places,
     PinnedPartitions pins,
     FactorOrigins factors,
@@ -73,7 +71,6 @@ internal sealed class TopicRemoval(
     private async Task<DeletedTopic> DecideAsync(string name, StoredTopic stored, Origin? by)
     {
         long keepMs = period is null ? 0 : await period.FindMsAsync(stored.TopicId, stored.Configs);
-        await capabilities.RecordAsync(keepMs > 0 ? [UndoPeriod.Use] : []);
         return new DeletedTopic
         {
             Id = DeletedTopic.IdOf(stored.Czxid),

@@ -1,6 +1,5 @@
 using StreamCoord.Backups;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Topics;
@@ -9,16 +8,8 @@ using StreamCoord.Undo;
 namespace StreamCoord.Grains.Topics;
 
 /// <inheritdoc cref="IUndoPeriod"/>
-internal sealed class UndoPeriod(
-    BrokerSettingsInForce settings,
-    CapabilityGate capabilities,
-    LeadershipCache rows,
-    DiskWatch disks,
-    IUndoSpace space
-) : IUndoPeriod
+internal sealed class UndoPeriod(BrokerSettingsInForce settings, LeadershipCache rows, DiskWatch disks, IUndoSpace space) : IUndoPeriod
 {
-    public static CapabilityUse Use { get; } = Capability.Undo.For("Keeping a deleted topic");
-
     public async Task<long> FindMsAsync(TopicId topicId, IReadOnlyDictionary<string, string> configs)
     {
         await settings.Loaded;
@@ -39,7 +30,6 @@ internal sealed class UndoPeriod(
     // A mirror's topic could return neither to its mirror nor, without a promotion, to clients.
     private string? FindObstacle(TopicId topicId, IReadOnlyDictionary<string, string> configs) =>
         TopicConfigs.Value(configs, TopicConfigs.Mirror) is not "" and var mirror ? $"the mirror '{mirror}' writes it"
-        : capabilities.FindObstacle(Use) is not null ? "a silo is too old to keep it"
         : rows.RowsOf(topicId).SelectMany(row => row.Replicas).ToArray() is [_, ..] holders && holders.All(disks.IsRefusing)
             ? "all of its disks are full or failing"
         : null;

@@ -7,7 +7,7 @@ using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Grains.Backups;
 
-/// <summary>Uploads the partitions that a node leads to the backups' target. Older silos lack it. Key: <see cref="NodeKey"/>.</summary>
+/// <summary>Uploads the partitions that a node leads to the backups' target. Key: <see cref="NodeKey"/>.</summary>
 [Alias("StreamCoord.IBackupUploadGrain")]
 internal interface IBackupUploadGrain : IGrainWithStringKey
 {
@@ -36,11 +36,9 @@ internal sealed record CopyStep(CopyState State, long From, long To, int Epoch, 
 internal sealed record UploadReply(CopyState? State = null, bool IsRepaired = false, string? Refusal = null);
 
 /// <inheritdoc cref="IBackupUploadGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("backup-upload")]
 internal sealed class BackupUploadGrain(ReplicaRegistry replicas, TargetObjects? target = null) : Grain, IBackupUploadGrain
 {
-    public const string TypeName = "backup-upload";
-
     private volatile StoredBytes? _foundProbe;
 
     public async Task<byte[]> Upload(byte[] order)

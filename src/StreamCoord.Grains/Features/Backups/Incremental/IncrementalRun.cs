@@ -13,8 +13,8 @@ internal sealed class IncrementalRun(IncrementalBackups shared, IBackupStore sto
     /// <summary>Saved with the run's own progress.</summary>
     public required IncrementalProgress Progress { get; set; }
 
-    /// <summary>False while the schedule writes archives. It also does that until all silos are upgraded.</summary>
-    public bool IsOn => _settings.IsIncremental && shared.Leaders.ArePossible;
+    /// <summary>False while the schedule writes archives.</summary>
+    public bool IsOn => _settings.IsIncremental;
 
     public Task SaveAsync() => save();
 

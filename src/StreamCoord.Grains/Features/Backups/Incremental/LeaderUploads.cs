@@ -8,13 +8,7 @@ using StreamCoord.Partitions;
 namespace StreamCoord.Grains.Backups;
 
 /// <summary>Sends the orders of a backup to the partitions' leaders, also while those change. Thread-safe.</summary>
-internal sealed class LeaderUploads(
-    IGrainFactory grains,
-    IClusterNodes nodes,
-    IClusterManifestProvider manifests,
-    LeadershipCache rows,
-    TimeProvider time
-)
+internal sealed class LeaderUploads(IGrainFactory grains, IClusterNodes nodes, LeadershipCache rows, TimeProvider time)
 {
     private const int PatienceMsMax = 300_000;
 
@@ -22,9 +16,6 @@ internal sealed class LeaderUploads(
 
     // A lost call must not hold up the backup for long, and a slow target needs more time. So it doubles after each timeout.
     private volatile int _patienceMs = 30_000;
-
-    /// <summary>False while a silo runs an older version.</summary>
-    public bool ArePossible => nodes.WithGrain(manifests, BackupUploadGrain.TypeName).Count() == nodes.Alive.Count;
 
     public NodeId? FindLeader(TopicId topicId, int partition) => rows.Find(topicId, partition)?.LeaderNode;
 
@@ -77,9 +68,9 @@ internal sealed class LeaderUploads(
     private async Task<UploadReply> SendAsync(UploadOrder order, CancellationToken stop)
     {
         NodeId leader = FindLeader(new(order.TopicId), order.Partition) ?? throw new IOException("It has no leader.");
-        byte[] json = nodes.WithGrain(manifests, BackupUploadGrain.TypeName).Contains(leader)
+        byte[] json = nodes.Running.Contains(leader)
             ? await CallAsync(leader, JsonSerializer.SerializeToUtf8Bytes(order, BackupJson.Default.UploadOrder), stop)
-            : throw new IOException($"Its leader, node {leader}, is down or runs an older version.");
+            : throw new IOException($"Its leader, node {leader}, is down.");
         UploadReply reply = JsonSerializer.Deserialize(json, BackupJson.Default.UploadReply)!;
         return reply.Refusal is { } refusal ? throw new BackupFailedException(refusal) : reply;
     }

@@ -15,11 +15,9 @@ namespace StreamCoord.Grains.Backups;
 
 /// <inheritdoc cref="ILedRestoreGrain"/>
 /// <remarks>It has no state. The log's end is the progress, and the log refuses an append that does not start there.</remarks>
-[NodePlacement, GrainType(TypeName)]
+[NodePlacement, GrainType("led-restore")]
 internal sealed class LedRestoreGrain(ReplicaRegistry replicas, ReplicaConfigs configs, TimeProvider time) : Grain, ILedRestoreGrain
 {
-    public const string TypeName = "led-restore";
-
     private TopicPartition Name =>
         TopicPartition.TryParse(NodeKey.Parse(this.GetPrimaryKeyString()).Key, out TopicPartition name) ? name : default;
 

@@ -19,7 +19,6 @@ internal sealed class TopicRestores(
     IGrainFactory grains,
     ReplicaRegistry replicas,
     IClusterNodes nodes,
-    IClusterManifestProvider manifests,
     SchemaOptions schemas,
     RestoreSpace space,
     ReturningAcls acls,
@@ -135,7 +134,6 @@ internal sealed class TopicRestores(
                 $"'{topic}' is the topic of the schema registry. Choose another name with --as."
             );
         }
-        RequireUpgraded(nodes.Alive.Select(replica => replica.Node));
         await space.RequireAsync(topic, sizeBytes);
         AclRule[]? former = source
             .Acls?.SelectMany(json => AclNode.TryRead(Encoding.UTF8.GetBytes(json ?? "")) ?? AclNode.Unreadable)
@@ -169,21 +167,16 @@ internal sealed class TopicRestores(
         LeadershipRow row = await replicas.FindRowAsync(topicId, partition.Partition)
             ?? throw new OperationRefusedException(ErrorCode.UnknownTopicOrPartition, $"There is no partition {partition}.");
         NodeId leader = row.LeaderNode ?? row.InSync.Members[0].Node;
-        RequireUpgraded([leader]);
-        if (await call(grains.GetGrain<ILedRestoreGrain>(NodeKey.Of(leader, partition.ToString()))) is { } refusal)
-        {
-            throw new OperationRefusedException(refusal.Error, refusal.Message);
-        }
-    }
-
-    private void RequireUpgraded(IEnumerable<NodeId> needed)
-    {
-        if (needed.Except(nodes.WithGrain(manifests, LedRestoreGrain.TypeName)).ToArray() is [_, ..] lacking)
+        if (!nodes.Running.Contains(leader))
         {
             throw new OperationRefusedException(
                 ErrorCode.LeaderNotAvailable,
-                $"The restore needs brokers that are offline or run an older version: {string.Join(", ", lacking)}. Start or upgrade them."
+                $"The restore needs broker {leader}, which is offline. Start it."
             );
+        }
+        if (await call(grains.GetGrain<ILedRestoreGrain>(NodeKey.Of(leader, partition.ToString()))) is { } refusal)
+        {
+            throw new OperationRefusedException(refusal.Error, refusal.Message);
         }
     }
 }

@@ -7,13 +7,20 @@ using StreamCoord.Log.Tiering;
 namespace StreamCoord.Grains.Backups;
 
 /// <inheritdoc cref="IStoreOwnership"/>
-internal sealed class StoreOwnership(TierPins pins, SiloDirectories directories, TierFolder? folder = null, BackupTarget? target = null)
-    : IStoreOwnership
+internal sealed class StoreOwnership(
+    TierPins pins,
+    SiloDirectories directories,
+    ClusterVersion version,
+    TierFolder? folder = null,
+    BackupTarget? target = null
+) : IStoreOwnership
 {
     public async Task<IReadOnlyList<string>> TakeOverAsync(CancellationToken cancellationToken)
     {
         (string? tier, string? series) = (await FindForeignFolderAsync(), await FindForeignSeriesAsync());
         List<string> done = [];
+        // A store that refuses deletions keeps the other cluster's claims. An older silo would forget that they were replaced.
+        await ((tier ?? series) is null ? Task.CompletedTask : version.RequireAsync(2, "A take-over"));
         // Before this cluster may delete objects, because the other one's archives need some that are unused here.
         foreach (StoredBackup archive in series is null || folder is null ? [] : await target!.Settings.Target.ListAsync(cancellationToken))
         {

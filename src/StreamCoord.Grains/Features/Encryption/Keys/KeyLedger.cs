@@ -1,6 +1,5 @@
 using System.Text.Json;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
@@ -8,14 +7,9 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Encryption;
 
 /// <summary>Stores the <see cref="KeyAgreement"/> in a znode. It holds ids, never keys. Thread-safe.</summary>
-internal sealed class KeyLedger(ServiceTree tree, MetadataStart start, IClusterNodes nodes, CapabilityGate gate) : ICapabilityUser
+internal sealed class KeyLedger(ServiceTree tree, MetadataStart start, IClusterNodes nodes)
 {
     private const string Path = "/streamcoord/encryption";
-
-    private static readonly CapabilityUse Use = EncryptionFeature.Encryption.For("Backup:KeyFile");
-
-    public async Task<IEnumerable<Capability>> ListUsedAsync() =>
-        (await ReadAsync()).Agreement is { Current: null, Former: null or [] } ? [] : [Use.Capability];
 
     /// <summary>Records this silo's keys, and returns how it writes. A key is returned only after its use is durable.</summary>
     public async Task<KeyChoice> AgreeAsync(KeyRing own)
@@ -24,13 +18,8 @@ internal sealed class KeyLedger(ServiceTree tree, MetadataStart start, IClusterN
         while (true)
         {
             (KeyAgreement stored, int? version) = await ReadAsync();
-            if (stored.Current is null && own.Newest is not null && gate.FindObstacle(Use) is { } obstacle)
-            {
-                return new KeyChoice(null, obstacle);
-            }
-            NodeId[] alive = [.. nodes.Alive.Select(replica => replica.Node)];
+            NodeId[] alive = [.. nodes.Running];
             KeyAgreement next = stored.Advance(nodes.Self, own, alive);
-            await (next.Current is null ? Task.CompletedTask : gate.RecordAsync(Use));
             if (next == stored || await TryWriteAsync(next, version))
             {
                 return next.Choose(nodes.Self, own, alive);

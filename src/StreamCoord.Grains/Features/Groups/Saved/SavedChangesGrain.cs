@@ -5,7 +5,7 @@ using StreamCoord.Grains.Coordinators;
 
 namespace StreamCoord.Grains.Groups;
 
-/// <summary>The saved changes of one node's groups. Key: <see cref="NodeKey"/> of the node. Older silos lack it.</summary>
+/// <summary>The saved changes of one node's groups. Key: <see cref="NodeKey"/> of the node.</summary>
 [Alias("StreamCoord.ISavedChangesGrain")]
 internal interface ISavedChangesGrain : IGrainWithStringKey
 {
@@ -23,11 +23,9 @@ internal interface ISavedChangesGrain : IGrainWithStringKey
 }
 
 /// <inheritdoc cref="ISavedChangesGrain"/>
-[Reentrant, NodePlacement, GrainType(TypeName)]
+[Reentrant, NodePlacement, GrainType("saved-changes")]
 internal sealed class SavedChangesGrain(OffsetsPartitions partitions, TimeProvider time) : Grain, ISavedChangesGrain
 {
-    public const string TypeName = "saved-changes";
-
     public async Task<(SavedChange[] Changes, int[] Searched)> List()
     {
         (IReadOnlyList<int> led, IReadOnlyList<CoordinatorPartition<OffsetsTerm>> used) = await partitions.FindLedAsync();

@@ -38,7 +38,7 @@ internal static class CopiedConfigs
             [TopicConfigs.RetentionBytes] = "-1",
         };
 
-    // A key index is copied only where it is set, because a cluster with older silos refuses the setting even as false.
+    // A key index is copied only where it is set, because false also means that conditions are ignored.
     public static bool IsCopied(RemoteConfig config) =>
         Names.Contains(config.Name)
         && (config.IsSet || config.Name != TopicConfigs.KeyIndex)

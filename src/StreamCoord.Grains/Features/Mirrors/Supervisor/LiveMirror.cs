@@ -123,10 +123,6 @@ internal sealed class LiveMirror : IAsyncDisposable
                 topic => $"Topic '{topic.Name}'",
                 topic => _steps.AdvanceAsync(topic, warnings[topic.Name])
             );
-            if (IsCopying && _services.Capabilities.FindObstacle(MirrorCapabilities.Of(_source)) is { } obstacle)
-            {
-                RoundProblems.Add(obstacle);
-            }
             if (!Store.Mirror.IsPromoted)
             {
                 ZNodes?.Follow(copies ? _cluster : null);

@@ -2,7 +2,6 @@ using System.Diagnostics.CodeAnalysis;
 using Orleans.Concurrency;
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Mirrors;
 using StreamCoord.Protocol.Kafka.Client;
@@ -73,7 +72,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
                 move?.DescribeTimeout() ?? "The source did not respond in time. Check its address."
             );
         }
-        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException or MissingCapabilityException)
+        catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException or WrongVersionException)
         {
             return new MirrorReply(ErrorCode.RequestTimedOut, $"Mirror '{Name}' was interrupted: {failure.Message} Repeat the request.");
         }
@@ -86,12 +85,6 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
             await (live.IsCopying && live.SourceProblem is null ? live.SurveyAsync(stop) : Task.CompletedTask);
             await live.RoundAsync().WaitAsync(stop);
         });
-
-    private async Task<byte[]> SealAsync(MirrorSource source)
-    {
-        await services.Capabilities.RecordAsync(MirrorCapabilities.Of(source));
-        return await services.Secrets.SealAsync(source);
-    }
 
     private async Task<LiveMirror?> OpenAsync()
     {
@@ -137,7 +130,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
         await MirrorStore.CreateAsync(
             services.Tree,
             Name,
-            new(source.Servers, await SealAsync(source), metadata.ClusterId, settings) { SettledGroups = [] }
+            new(source.Servers, await services.Secrets.SealAsync(source), metadata.ClusterId, settings) { SettledGroups = [] }
         );
     }
 
@@ -157,7 +150,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
         {
             using KafkaCluster cluster = services.Remotes.Open(source, ClusterRole.Source);
             MirrorCheck.RequireSameCluster(live.Store.Mirror, await cluster.ReadMetadataAsync([], stop));
-            sealedSource = (source.Servers, await SealAsync(source));
+            sealedSource = (source.Servers, await services.Secrets.SealAsync(source));
         }
         await live.Turn.RunAsync(async () =>
         {

@@ -35,7 +35,7 @@ internal sealed class MirrorTasks(MirrorStore store, MirrorServices services)
             store.WrittenZxid
         );
         List<Task> sent = [];
-        foreach (NodeId node in services.Nodes.WithGrain(services.Manifests, MirrorTaskGrain.TypeName).Except(_calls.Keys).ToArray())
+        foreach (NodeId node in services.Nodes.Running.Except(_calls.Keys).ToArray())
         {
             sent.Add(_calls[node] = services.Grains.GetGrain<IMirrorTaskGrain>(NodeKey.Of(node, store.Name)).Follow(orders));
         }

@@ -11,7 +11,7 @@ internal interface IMirrorTaskGrain : IGrainWithStringKey
     Task<MirrorReport> Follow(MirrorOrders orders);
 }
 
-/// <summary>The source is null if the task must not contact it. The zxid is that of the mirror's state; 0 from an older silo.</summary>
+/// <summary>The source is null if the task must not contact it. The zxid is that of the mirror's state.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirrorOrders")]
 internal sealed record MirrorOrders(
     [property: Id(0)] MirrorSource? Source,

@@ -8,11 +8,9 @@ namespace StreamCoord.Grains.Mirrors;
 
 /// <inheritdoc cref="IMirrorTaskGrain"/>
 /// <remarks>Its steps and fetchers run on its scheduler between calls, so they share state without locks.</remarks>
-[NodePlacement, GrainType(TypeName)]
+[NodePlacement, GrainType("mirror-task")]
 internal sealed partial class MirrorTaskGrain(MirrorServices services) : Grain, IMirrorTaskGrain, IDisposable
 {
-    public const string TypeName = "mirror-task";
-
     // A call waits this long for the steps that it has started.
     private static readonly TimeSpan Patience = TimeSpan.FromMilliseconds(250);
 

@@ -46,7 +46,7 @@ internal sealed record StartList([property: Id(0)] Dictionary<TopicId, Dictionar
     [Id(1)]
     public HashSet<string> Followed { get; init; } = [];
 
-    /// <summary>Each partition's <see cref="ShareHead.StoredIn"/>. Null from older silos.</summary>
+    /// <summary>Each partition's <see cref="ShareHead.StoredIn"/>.</summary>
     [Id(2)]
     public Dictionary<(TopicId TopicId, int Partition), LeaderEpoch?>? StoredIn { get; init; }
 }

@@ -103,10 +103,6 @@ internal sealed partial class LiveSharePartition(SharePartition core, ShareTerm 
     public async Task<GroupReply> AcknowledgeAsync(string memberId, IReadOnlyList<Acknowledgement> acknowledgements)
     {
         bool isInTransaction = acknowledgements is [{ Type: AcknowledgeType.AcceptInTransaction }];
-        if (isInTransaction && !services.Store.AreAllUpgraded)
-        {
-            return new(ErrorCode.UnsupportedVersion, "Jobs can be completed in a transaction once all silos are upgraded.");
-        }
         long before = core.Version;
         GroupReply reply = core.Acknowledge(memberId, acknowledgements, NowMs);
         if (

@@ -122,7 +122,7 @@ internal sealed class ShareTerm(string groupId, SharePartitionId partition, Lead
         {
             // Lets the acknowledgements that are already queued join this write.
             await Task.Yield();
-            (long version, ShareSnapshot changes) = (core.Version, core.TakeChanges(services.Time.Read(), services.Store.AreAllUpgraded));
+            (long version, ShareSnapshot changes) = (core.Version, core.TakeChanges(services.Time.Read(), mayPatch: true));
             changes = changes with { Head = changes.Head with { StoredIn = leader.Epoch } };
             while (!HasEnded)
             {

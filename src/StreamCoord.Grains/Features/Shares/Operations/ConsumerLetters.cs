@@ -1,4 +1,3 @@
-using StreamCoord.Grains.Capabilities;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
@@ -16,7 +15,6 @@ internal sealed class ConsumerLetters(
     IGrainFactory grains,
     ISharePartitions shares,
     CoordinatorLocator coordinators,
-    CapabilityGate capabilities,
     ReturningAcls acls,
     TimeProvider time
 )
@@ -79,10 +77,6 @@ internal sealed class ConsumerLetters(
     /// <summary>Creates the topic for the letters that are put back. Returns why none from that topic can be, or null.</summary>
     public async Task<string?> PrepareRedriveAsync(string groupId, string topic)
     {
-        if (capabilities.FindObstacle(SharesFeature.ConsumerRedrive.For("Putting back a consumer's dead letters")) is { } obstacle)
-        {
-            throw new OperationRefusedException(ErrorCode.UnsupportedVersion, obstacle);
-        }
         GroupReply handled = await coordinators.FindLed(grains, groupId).FindHandler(topic);
         OperationRefusedException.ThrowIfFailed(handled.Error.IsRetriable() ? handled.Error : ErrorCode.None, handled.Message);
         if (handled.Error != ErrorCode.None)

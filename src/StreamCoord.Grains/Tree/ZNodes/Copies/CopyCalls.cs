@@ -1,5 +1,4 @@
 using StreamCoord.Coordination.Copies;
-using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Recovery;
 using StreamCoord.ZNodes;
 using StreamCoord.ZNodes.Copies;
@@ -7,22 +6,9 @@ using StreamCoord.ZNodes.Copies;
 namespace StreamCoord.Grains.ZNodes.Copies;
 
 /// <summary>Sends the steps of copies to the sequencer. Every failure is a <see cref="CopyRefusedException"/>. Thread-safe.</summary>
-internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed, IClusterNodes nodes, IClusterManifestProvider manifests)
+internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed)
 {
     private ITreeCopyGrain Sequencer => grains.Sequencer.AsReference<ITreeCopyGrain>();
-
-    /// <summary>Checks that no silo would ignore holds, and brings this silo's tree up to date.</summary>
-    public Task PrepareAsync()
-    {
-        NodeId[] older = [.. nodes.Alive.Select(replica => replica.Node).Except(nodes.WithInterface(manifests, ITreeCopyGrain.TypeName))];
-        return older.Length == 0
-            ? SyncAsync()
-            : throw new CopyRefusedException(
-                ZNodeError.RequestTimeout,
-                $"Znodes cannot be copied while these brokers are starting or run an older version: {string.Join(", ", older)}. "
-                    + "Finish the upgrade and retry."
-            );
-    }
 
     public Task SyncAsync() => CallAsync(async () => await feed.WaitAppliedAsync(await grains.Sequencer.Sync()));
 

@@ -3,7 +3,7 @@ using StreamCoord.ZNodes.Copies;
 
 namespace StreamCoord.Grains.ZNodes.Copies;
 
-/// <summary>The sequencer's calls for imports and mirrors. Older silos lack them.</summary>
+/// <summary>The sequencer's calls for imports and mirrors.</summary>
 [Alias("StreamCoord.ITreeCopyGrain"), GrainInterfaceType(TypeName)]
 internal interface ITreeCopyGrain : IGrainWithStringKey
 {

@@ -29,7 +29,7 @@ internal sealed class TreeImporter(CopyCalls calls, TreeFeed feed, ZNodeOptions 
         bool merges = false
     )
     {
-        await calls.PrepareAsync();
+        await calls.SyncAsync();
         var plan = new ImportPlan(feed.Tree, options, caller, sourceZxid) { Merges = merges };
         string? import = null;
         Task writing = Task.CompletedTask;

@@ -45,7 +45,7 @@ internal sealed class TreeMirrors(CopyCalls calls, TreeFeed feed, ICoordination 
         {
             throw new CopyRefusedException(ZNodeError.BadArguments, problem);
         }
-        await calls.PrepareAsync();
+        await calls.SyncAsync();
         await EnsureParentsAsync(roots);
         await calls.RunAsync(
             CopyPaths.OfMirror(mirror),

@@ -7,14 +7,7 @@ namespace StreamCoord.Grains.ZNodes.Inspection;
 /// <summary>
 /// Remembers the address of each session that has connected to this silo, and collects those of other silos. Thread-safe.
 /// </summary>
-internal sealed class SessionClients(
-    TreeFeed feed,
-    IClusterNodes nodes,
-    IClusterManifestProvider manifests,
-    IGrainFactory grains,
-    IEventLog events,
-    TimeProvider time
-)
+internal sealed class SessionClients(TreeFeed feed, IClusterNodes nodes, IGrainFactory grains, IEventLog events, TimeProvider time)
 {
     private const int PrunedCountMin = 256;
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(1);
@@ -101,15 +94,10 @@ internal sealed class SessionClients(
         _prunedCount = Math.Max(PrunedCountMin, _local.Count);
     }
 
-    // Leaves out silos that are unreachable, or of a version without the grain.
+    // Leaves out silos that are unreachable.
     private async Task<IReadOnlyList<T>> CollectAsync<T>(Func<ITreeClientsGrain, Task<T[]>> list)
     {
-        Task<T[]>[] calls =
-        [
-            .. nodes
-                .WithGrain(manifests, TreeClientsGrain.TypeName)
-                .Select(node => list(grains.GetGrain<ITreeClientsGrain>(NodeKey.Of(node, "")))),
-        ];
+        Task<T[]>[] calls = [.. nodes.Running.Select(node => list(grains.GetGrain<ITreeClientsGrain>(NodeKey.Of(node, ""))))];
         Task all = Task.WhenAll(calls).WaitAsync(Timeout, time);
         await all.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
         return [.. (await Task.WhenAll(calls.Where(call => call.IsCompletedSuccessfully))).SelectMany(items => items)];

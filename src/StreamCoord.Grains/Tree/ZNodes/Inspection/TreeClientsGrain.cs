@@ -5,11 +5,9 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.ZNodes.Inspection;
 
 /// <summary>Serves this silo's clients and watches from memory. Stateless.</summary>
-[NodePlacement, GrainType(TypeName)]
+[NodePlacement, GrainType("tree-clients")]
 internal sealed class TreeClientsGrain(SessionClients clients, TreeFeed feed) : Grain, ITreeClientsGrain
 {
-    public const string TypeName = "tree-clients";
-
     public Task<SessionClient[]> ListClients() => Task.FromResult(clients.ListLocal());
 
     public Task<ClientWatch[]> ListWatches(string path)
