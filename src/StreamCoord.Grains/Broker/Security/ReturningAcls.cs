@@ -3,7 +3,7 @@ using StreamCoord.Security;
 namespace StreamCoord.Grains.Security;
 
 /// <summary>
-/// Keeps records that get a new name as private as they were, although ACLs belong to names (ADR 0065). The ACLs that it adds give nobody
+/// Keeps records that get a new name as private as they were, although ACLs belong to names (ADR 0059). The ACLs that it adds give nobody
 /// more than the original did, so the caller needs no permission for them. Thread-safe.
 /// </summary>
 internal sealed class ReturningAcls(ISecurityStore store, AuthorizationOptions options)

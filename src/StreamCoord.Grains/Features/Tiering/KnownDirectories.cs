@@ -4,7 +4,7 @@ using System.Text.Json.Serialization;
 namespace StreamCoord.Grains.Tiering;
 
 /// <summary>
-/// Tells a copy of a whole cluster from a silo that has moved to another disk (ADR 0075). A silo marks its directory if that is a copy, and
+/// Tells a copy of a whole cluster from a silo that has moved to another disk (ADR 0041). A silo marks its directory if that is a copy, and
 /// any silo with an original directory accepts the marks. So they stay only in a cluster without originals. Pure; immutable.
 /// </summary>
 /// <param name="Nodes">The data directory of each node.</param>

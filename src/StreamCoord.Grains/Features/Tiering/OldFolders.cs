@@ -6,7 +6,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tiering;
 
 /// <summary>
-/// The folders of the clusters that this one was restored or branched off from, until their objects are copied (ADR 0075). Each is listed
+/// The folders of the clusters that this one was restored or branched off from, until their objects are copied (ADR 0041). Each is listed
 /// as a problem, and held so that its own cluster deletes nothing there. Thread-safe, with one round at a time.
 /// </summary>
 internal sealed class OldFolders(TierTree tree, TierCatalog catalog, TierSetup setup, IEnumerable<ITierTenant> tenants, TimeProvider time)

@@ -5,7 +5,7 @@ namespace StreamCoord.Grains.Cluster;
 
 /// <summary>
 /// Carries a <see cref="DatabaseIdentity"/> across pg_upgrade, which gives the server a new system identifier, but keeps every row and
-/// the tables' object ids (ADR 0080). Stateless; safe to interrupt and rerun.
+/// the tables' object ids (ADR 0023). Stateless; safe to interrupt and rerun.
 /// </summary>
 internal static class DatabaseUpgrade
 {

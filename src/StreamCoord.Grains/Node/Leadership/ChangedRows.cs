@@ -4,7 +4,7 @@ using StreamCoord.Grains.Storage;
 namespace StreamCoord.Grains.Leadership;
 
 /// <summary>
-/// Finds the changed rows of the leadership table in PostgreSQL (ADR 0069). A trigger marks each row with the transaction that wrote it,
+/// Finds the changed rows of the leadership table in PostgreSQL (ADR 0016). A trigger marks each row with the transaction that wrote it,
 /// and a cursor has a snapshot, which says which transactions the previous read has seen. Stateless.
 /// </summary>
 internal static class ChangedRows

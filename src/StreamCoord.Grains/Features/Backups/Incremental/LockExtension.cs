@@ -4,7 +4,7 @@ namespace StreamCoord.Grains.Backups;
 
 /// <summary>
 /// Locks the objects of incremental backups for as long as the target has locked their manifests. A target locks an object for a fixed time
-/// from its upload, but later backups need it too (ADR 0079). Used by one caller. Calls throw <see cref="IOException"/>.
+/// from its upload, but later backups need it too (ADR 0070). Used by one caller. Calls throw <see cref="IOException"/>.
 /// </summary>
 internal sealed class LockExtension(IBackupStore store, IObjectLocks locks, BackupObjects objects, TimeProvider time)
 {
