@@ -75,6 +75,7 @@ internal sealed record Setup
             LocalRetentionMs = 2_000,
             FileDeleteDelayMs = 1_000,
             IndexesKeys = Keys is not null,
+            ExpectsNoConditions = Keys is null,
             Compacts = Keys is { Compacts: true },
         };
 
