@@ -1,4 +1,3 @@
-using System.Collections.Frozen;
 using System.Runtime.CompilerServices;
 using StreamCoord.Records;
 using StreamCoord.Topics;
@@ -13,8 +12,6 @@ public sealed record LogConfig
     /// <summary>What to do about conditions in a topic that <see cref="ExpectsNoConditions"/>.</summary>
     public static string ConditionRemedy =>
         $"To have conditions checked, set {TopicConfigs.KeyIndex}=true on it. If the header was only copied from another topic, set false.";
-
-    private const string NotOfTheLog = "The log does not use this setting. Read it with TopicConfigs.Value.";
 
     private static string? PathOf(IReadOnlyDictionary<string, string> configs, string name) =>
         TopicConfigs.Value(configs, name) is { Length: > 0 } path ? path : null;
@@ -44,22 +41,6 @@ public sealed record LogConfig
 
     /// <summary><c>file.delete.delay.ms</c>.</summary>
     public required long FileDeleteDelayMs { get; init; }
-
-    /// <summary><c>streamcoord.fence.path</c>; null for none.</summary>
-    [Obsolete(NotOfTheLog)]
-    public string? FencePath { get; init; }
-
-    /// <summary><c>confluent.key.subject.name.strategy</c>; null if keys are not validated.</summary>
-    [Obsolete(NotOfTheLog)]
-    public string? KeySubjectStrategy { get; init; }
-
-    /// <summary><c>confluent.value.subject.name.strategy</c>; null if values are not validated.</summary>
-    [Obsolete(NotOfTheLog)]
-    public string? ValueSubjectStrategy { get; init; }
-
-    /// <summary><c>streamcoord.znodes.path</c>; null for none.</summary>
-    [Obsolete(NotOfTheLog)]
-    public string? ZNodesPath { get; init; }
 
     /// <summary><c>streamcoord.mirror</c>; null unless a mirror writes the log.</summary>
     public string? Mirror { get; init; }
@@ -133,14 +114,6 @@ public sealed record LogConfig
     /// <summary><c>segment.ms</c>.</summary>
     public required long SegmentMs { get; init; }
 
-    /// <summary>The entries of <c>leader.replication.throttled.replicas</c>: <c>partition:broker</c> or <c>*</c>.</summary>
-    [Obsolete(NotOfTheLog)]
-    public IReadOnlySet<string> LeaderThrottledReplicas { get; init; } = FrozenSet<string>.Empty;
-
-    /// <summary>The entries of <c>follower.replication.throttled.replicas</c>.</summary>
-    [Obsolete(NotOfTheLog)]
-    public IReadOnlySet<string> FollowerThrottledReplicas { get; init; } = FrozenSet<string>.Empty;
-
     /// <summary>True if acks=all appends are flushed before they are acknowledged, and consumers see only flushed records.</summary>
     public bool WaitsForFlush => FlushMessages == 1;
 
@@ -149,9 +122,6 @@ public sealed record LogConfig
     /// partitions share the result.
     /// </summary>
     public static LogConfig From(IReadOnlyDictionary<string, string> configs) => Known.GetValue(configs, Make);
-
-    private static FrozenSet<string> SetOf(IReadOnlyDictionary<string, string> configs, string name) =>
-        TopicConfigDefinition.SplitWords(TopicConfigs.Value(configs, name)).ToFrozenSet();
 
     private static LogConfig Make(IReadOnlyDictionary<string, string> configs)
     {
@@ -192,19 +162,8 @@ public sealed record LogConfig
             SegmentIndexBytes = (int)TopicConfigs.Number(configs, TopicConfigs.SegmentIndexBytes),
             SegmentJitterMs = TopicConfigs.Number(configs, TopicConfigs.SegmentJitterMs),
             SegmentMs = TopicConfigs.Number(configs, TopicConfigs.SegmentMs),
-#pragma warning disable CS0618 // Programs may still read these.
-            FencePath = PathOf(configs, TopicConfigs.FencePath),
-            ZNodesPath = PathOf(configs, TopicConfigs.ZNodesPath),
-            KeySubjectStrategy = StrategyOf(configs, TopicConfigs.KeySchemaValidation, TopicConfigs.KeySubjectNameStrategy),
-            ValueSubjectStrategy = StrategyOf(configs, TopicConfigs.ValueSchemaValidation, TopicConfigs.ValueSubjectNameStrategy),
-            LeaderThrottledReplicas = SetOf(configs, TopicConfigs.LeaderThrottledReplicas),
-            FollowerThrottledReplicas = SetOf(configs, TopicConfigs.FollowerThrottledReplicas),
-#pragma warning restore CS0618
         };
     }
-
-    private static string? StrategyOf(IReadOnlyDictionary<string, string> configs, string validation, string strategy) =>
-        bool.Parse(TopicConfigs.Value(configs, validation)) ? TopicConfigs.Value(configs, strategy) : null;
 
     private static int? LevelOf(IReadOnlyDictionary<string, string> configs)
     {
