@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Log.Maintenance;
@@ -38,6 +39,9 @@ internal sealed record LogContext(
 
     /// <inheritdoc cref="LogManager.AdmitProducer"/>
     public Func<string?, string?>? AdmitProducer { get; set; }
+
+    /// <summary>The logs that were read or changed since <see cref="LogManager.TakeActivity"/>.</summary>
+    public ConcurrentQueue<LogActivity> Active { get; } = new();
 
     /// <summary>What the key indexes share.</summary>
     public Keys.KeyIndexes Keys { get; } = new(Options);

@@ -21,7 +21,9 @@ internal sealed class LogFlusher
     private const int HiddenMsMax = 1_000;
 
     private readonly LogContext _context;
-    private readonly PartitionLog _owner;
+    private readonly LogSettings _settings;
+    private readonly LogPositions _positions;
+    private readonly LogFiles _files;
     private readonly DirtyTimer _timer;
 
     // True between BeginWrite and EndWrite. Written under the log's lock, read by any thread.
@@ -45,9 +47,9 @@ internal sealed class LogFlusher
     // The end of the last append that was acknowledged without waiting for a flush. Written under the log's lock, read by any thread.
     private long _acknowledgedEnd;
 
-    public LogFlusher(LogContext context, PartitionLog owner)
+    public LogFlusher(LogContext context, LogSettings settings, LogPositions positions, LogFiles files)
     {
-        (_context, _owner) = (context, owner);
+        (_context, _settings, _positions, _files) = (context, settings, positions, files);
         _timer = new DirtyTimer(context.Time, Request);
     }
 
@@ -56,7 +58,7 @@ internal sealed class LogFlusher
     {
         if (log.FlushedOffset < log.EndOffset)
         {
-            _timer.Arm(_owner.Config.WaitsForFlush ? Math.Min(_owner.Config.FlushMs, HiddenMsMax) : _owner.Config.FlushMs);
+            _timer.Arm(_settings.Config.WaitsForFlush ? Math.Min(_settings.Config.FlushMs, HiddenMsMax) : _settings.Config.FlushMs);
         }
     }
 
@@ -89,8 +91,8 @@ internal sealed class LogFlusher
     public bool LimitUnflushed()
     {
         // Other work would hold up a thread that bulk work must leave free. The log's next write is bulk work.
-        bool mustFlush = _owner.Demand.MustFlush && DiskWork.Current == DiskClass.Bulk;
-        _ = !mustFlush && _owner.Demand.ShouldFlush && TryStart();
+        bool mustFlush = _files.Demand.MustFlush && DiskWork.Current == DiskClass.Bulk;
+        _ = !mustFlush && _files.Demand.ShouldFlush && TryStart();
         return mustFlush;
     }
 
@@ -115,7 +117,7 @@ internal sealed class LogFlusher
     /// <summary>Flushes on the calling thread, unless the log was closed. Requires the log's lock.</summary>
     public void FlushHere()
     {
-        if (_owner.Current is { } log)
+        if (_files.Current is { } log)
         {
             Finish(log, log.Flush);
         }
@@ -137,22 +139,22 @@ internal sealed class LogFlusher
     /// <summary>Records that an append was acknowledged without a flush. Requires the log's lock.</summary>
     public void NoteAcknowledged(Offset end) => Volatile.Write(ref _acknowledgedEnd, Math.Max(_acknowledgedEnd, end.Value));
 
-    /// <summary>See <see cref="PartitionLog.FlushAcknowledgedAsync"/>.</summary>
+    /// <summary>See <see cref="Reading.LogReads.FlushAcknowledgedAsync"/>.</summary>
     public ValueTask FlushAcknowledgedAsync()
     {
-        Offset end = Offset.Min(new Offset(Volatile.Read(ref _acknowledgedEnd)), _owner.EndOffset);
+        Offset end = Offset.Min(new Offset(Volatile.Read(ref _acknowledgedEnd)), _positions.End);
         // The high watermark is compared, because it is published after the flushed offset.
-        return !_owner.Config.WaitsForFlush || _owner.HighWatermark >= end ? default : FlushToAsync(end);
+        return !_settings.Config.WaitsForFlush || _positions.HighWatermark >= end ? default : FlushToAsync(end);
     }
 
     /// <summary>Flushes the log, unless it is durable below an offset by then. A failure only leaves it unflushed.</summary>
     public async ValueTask FlushToAsync(Offset end)
     {
-        await _context.Io.Appends.RunAsync(_owner.Demand.Flush, () =>
+        await _context.Io.Appends.RunAsync(_files.Demand.Flush, () =>
         {
-            using (_owner.Writer.Enter())
+            using (_files.Writer.Enter())
             {
-                if (_owner.FlushedOffset < end)
+                if (_positions.Flushed < end)
                 {
                     FlushHere();
                 }
@@ -166,8 +168,8 @@ internal sealed class LogFlusher
     {
         if (
             Volatile.Read(ref _isWanted) == 1
-            && _owner.Config.WaitsForFlush
-            && _owner.Positions.Flushed < _owner.Positions.End
+            && _settings.Config.WaitsForFlush
+            && _positions.Flushed < _positions.End
             && Interlocked.Exchange(ref _isWanted, 0) == 1
         )
         {
@@ -180,7 +182,7 @@ internal sealed class LogFlusher
     {
         try
         {
-            _ = _context.Io.Appends.RunAsync(_owner.Demand.Flush, Flush);
+            _ = _context.Io.Appends.RunAsync(_files.Demand.Flush, Flush);
         }
         catch (ObjectDisposedException)
         {
@@ -190,11 +192,11 @@ internal sealed class LogFlusher
 
     private void Flush()
     {
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
             // A waiting reader must not stall a writer that overlaps its flushes, and a large flush must not keep the lock.
-            bool prefersBackground = _isFlushing || _owner.Demand.Flush.Class == DiskClass.Bulk || !_owner.Config.WaitsForFlush;
-            if (_owner.Current is { } log && !(prefersBackground && TryStart()))
+            bool prefersBackground = _isFlushing || _files.Demand.Flush.Class == DiskClass.Bulk || !_settings.Config.WaitsForFlush;
+            if (_files.Current is { } log && !(prefersBackground && TryStart()))
             {
                 Finish(log, log.Flush);
             }
@@ -206,7 +208,7 @@ internal sealed class LogFlusher
     {
         try
         {
-            _ = _isFlushing ? Task.CompletedTask : _context.Io.Flushes.RunAsync(_owner.Demand.Flush, FlushInBackground);
+            _ = _isFlushing ? Task.CompletedTask : _context.Io.Flushes.RunAsync(_files.Demand.Flush, FlushInBackground);
             return _isFlushing = _isRequested = true;
         }
         catch (ObjectDisposedException)
@@ -221,15 +223,15 @@ internal sealed class LogFlusher
         long? awaitedSince;
         using (EnterBeforeWriter())
         {
-            flush = _owner.Current?.TryBeginFlush();
+            flush = _files.Current?.TryBeginFlush();
             (awaitedSince, _awaitedSince, _isRequested) = (_awaitedSince, null, false);
         }
         long started = _context.Time.GetTimestamp();
         if (flush is not null)
         {
-            _owner.Demand.NoteBackgroundFlush(isRunning: true);
+            _files.Demand.NoteBackgroundFlush(isRunning: true);
             flush.Run();
-            _owner.Demand.NoteBackgroundFlush(isRunning: false);
+            _files.Demand.NoteBackgroundFlush(isRunning: false);
             _context.Metrics.Flushed(_context.Time.GetElapsedTime(started));
         }
         if (awaitedSince is { } queued)
@@ -242,7 +244,7 @@ internal sealed class LogFlusher
         {
             _isFlushing = false;
             // Truncating or closing a log settles its flush.
-            if (_owner.Current is { } log && _owner.FlushedOffset < log.EndOffset)
+            if (_files.Current is { } log && _positions.Flushed < log.EndOffset)
             {
                 // Queue again rather than loop, so that busy logs take turns.
                 Finish(log, !_isRequested || TryStart() ? log.SettleFlush : log.Flush);
@@ -255,17 +257,17 @@ internal sealed class LogFlusher
     {
         lock (_turnstile)
         {
-            return _owner.Writer.Enter();
+            return _files.Writer.Enter();
         }
     }
 
     private void Finish(OpenLog log, Action finish)
     {
-        _owner.Demand.NoteFlush(isRunning: true);
+        _files.Demand.NoteFlush(isRunning: true);
         try
         {
-            _owner.GuardDisk(log.FlushedOffset, finish);
-            _owner.Publish(log);
+            _files.GuardDisk(log.FlushedOffset, finish);
+            _files.Publish(log);
             Arm(log);
         }
         catch (IOException)
@@ -274,7 +276,7 @@ internal sealed class LogFlusher
         }
         finally
         {
-            _owner.Demand.NoteFlush(isRunning: false);
+            _files.Demand.NoteFlush(isRunning: false);
         }
     }
 }

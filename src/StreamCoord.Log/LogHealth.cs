@@ -1,9 +1,16 @@
+using Microsoft.Extensions.Logging;
+using StreamCoord.Partitions;
+
 namespace StreamCoord.Log;
 
 /// <summary>What is known about the corruption and the disk failures of one log. Outlives the log's open files. Thread-safe.</summary>
-internal sealed class LogHealth(TimeProvider time)
+public sealed partial class LogHealth
 {
     private const long None = long.MaxValue;
+
+    private readonly LogContext _context;
+    private readonly LogSettings _settings;
+    private readonly LogPositions _positions;
 
     // The lowest known corrupt offset, or None. Updated by compare-and-swap.
     private long _damagedFrom = None;
@@ -13,30 +20,58 @@ internal sealed class LogHealth(TimeProvider time)
 
     private volatile bool _hasLostRecords;
 
+    internal LogHealth(LogContext context, LogSettings settings, LogPositions positions) =>
+        (_context, _settings, _positions) = (context, settings, positions);
+
     /// <summary>Why the last attempt to open the log has failed, or null.</summary>
     public string? OpenFailure
     {
         get => Volatile.Read(ref field);
-        set => Volatile.Write(ref field, value);
+        internal set => Volatile.Write(ref field, value);
     }
 
+    /// <summary>True from <see cref="NoteLost"/> until the process ends.</summary>
     public bool HasLostRecords => _hasLostRecords;
 
-    /// <summary>The first offset that is known to be corrupt or missing, or null.</summary>
-    public Offset? DamagedFrom => Volatile.Read(ref _damagedFrom) is var from and not None ? new Offset(from) : null;
+    /// <summary>
+    /// The first corrupt or missing offset found by recovery or a read, or null. Cleared when truncation or a higher start offset removes
+    /// it.
+    /// </summary>
+    public Offset? DamagedFrom => LowestDamage is { } from && from >= _positions.Start ? from : null;
+
+    /// <summary>True if the last write failed because the disk is full or faulty.</summary>
+    public bool IsDiskFailing => SinceDiskFailure is not null;
 
     /// <summary>The time since the last disk failure; null unless the last write failed.</summary>
     public TimeSpan? SinceDiskFailure =>
-        Volatile.Read(ref _failedTimestamp) is var failed and not None ? time.GetElapsedTime(failed) : null;
+        Volatile.Read(ref _failedTimestamp) is var failed and not None ? _context.Time.GetElapsedTime(failed) : null;
 
+    private Offset? LowestDamage => Volatile.Read(ref _damagedFrom) is var from and not None ? new Offset(from) : null;
+
+    /// <summary>Notes that the log continues without some of its records, and that no damaged range stands for them.</summary>
     public void NoteLost() => _hasLostRecords = true;
 
-    public void WriteSucceeded() => Volatile.Write(ref _failedTimestamp, None);
+    /// <summary>Reports damage that a read has found. Any thread.</summary>
+    internal void ReportDamage(DamagedRange damage)
+    {
+        _context.Metrics.Damaged();
+        NoteDamage(damage.From, _positions.Start);
+        _settings.Owner?.OnChanged();
+    }
 
-    public void WriteFailed() => Volatile.Write(ref _failedTimestamp, time.GetTimestamp());
+    /// <summary>Logs and counts records that have vanished without a trace in the log's files. Any thread.</summary>
+    internal void ReportLost(Offset from, Offset to)
+    {
+        LogLost(_context.Logger, _settings.Label, from, to);
+        _context.Metrics.Damaged();
+    }
+
+    internal void WriteSucceeded() => Volatile.Write(ref _failedTimestamp, None);
+
+    internal void WriteFailed() => Volatile.Write(ref _failedTimestamp, _context.Time.GetTimestamp());
 
     /// <summary>Records corruption found at an offset.</summary>
-    public void NoteDamage(Offset from, Offset start = default)
+    internal void NoteDamage(Offset from, Offset start = default)
     {
         // The log can start inside a damaged batch, and damage that lies before it no longer counts.
         from = Offset.Max(from, start);
@@ -50,16 +85,16 @@ internal sealed class LogHealth(TimeProvider time)
     }
 
     /// <summary>Forgets corruption in a range that was repaired. Any that lies after it has to be found again.</summary>
-    public void ForgetDamageIn(Offset from, Offset to)
+    internal void ForgetDamageIn(Offset from, Offset to)
     {
-        if (DamagedFrom is { } known && from <= known && known < to)
+        if (LowestDamage is { } known && from <= known && known < to)
         {
             Interlocked.CompareExchange(ref _damagedFrom, None, known.Value);
         }
     }
 
     /// <summary>Forgets corruption that a truncation removed.</summary>
-    public void ForgetDamageFrom(Offset end)
+    internal void ForgetDamageFrom(Offset end)
     {
         long before = Volatile.Read(ref _damagedFrom);
         if (before >= end.Value)
@@ -67,4 +102,12 @@ internal sealed class LogHealth(TimeProvider time)
             Interlocked.CompareExchange(ref _damagedFrom, None, before);
         }
     }
+
+    [LoggerMessage(
+        LogEvents.Damage,
+        LogLevel.Error,
+        "{Directory}: offsets {From} up to {To} are missing from the log's files. Other offsets remain readable. "
+            + "Check the disk, and that no other program changes the data directory. To get the records back, restore a backup."
+    )]
+    private static partial void LogLost(ILogger logger, string directory, Offset from, Offset to);
 }

@@ -25,7 +25,6 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     private readonly WriteAheadLog _wal;
     private readonly string _dataDirectory;
     private readonly ConcurrentDictionary<(TopicId, int), PartitionLog> _logs = new();
-    private readonly ConcurrentQueue<LogActivity> _active = new();
     private readonly ITimer _idleTimer;
 
     // Set atomically by the first DisposeAsync.
@@ -82,7 +81,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
             Discarded = Discarded = new DiscardedRecords(disk, dataDirectory),
         };
         _context.Metrics.Observe(space, stalls);
-        _context.Metrics.Observe(_context.Keys, () => _logs.Values.Sum(log => log.KeyLagOffsets));
+        _context.Metrics.Observe(_context.Keys, () => _logs.Values.Sum(log => log.Config.IndexesKeys ? log.Keys.Indexer.LagOffsets : 0));
         _context.Metrics.Observe(io.Scheduler);
         _context.Metrics.Observe(_context.Recovery);
         _context.Recovery.Logs = () => _logs.Values;
@@ -157,7 +156,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     }
 
     /// <summary>Counts the producer ids of each log that this process has opened.</summary>
-    public long CountProducers() => _logs.Sum(log => (long)log.Value.ProducerCount);
+    public long CountProducers() => _logs.Sum(log => (long)log.Value.Files.ProducerCount);
 
     internal LogIo Io => _context.Io;
 
@@ -190,7 +189,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     public Dictionary<TopicId, Throughput> TakeActivity(TimeSpan elapsed)
     {
         Dictionary<TopicId, Throughput> topics = [];
-        for (int left = _active.Count; left > 0 && _active.TryDequeue(out LogActivity? log); left--)
+        for (int left = _context.Active.Count; left > 0 && _context.Active.TryDequeue(out LogActivity? log); left--)
         {
             topics[log.TopicId] = Throughput.Sum([topics.GetValueOrDefault(log.TopicId), log.Take(elapsed.TotalSeconds)]);
         }
@@ -218,7 +217,7 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// <summary>Permanently deletes a partition's log.</summary>
     public async Task RemoveAsync(TopicId topicId, int partition)
     {
-        await Get(topicId, partition, LogConfig.Default).RemoveAsync();
+        await Get(topicId, partition, LogConfig.Default).Files.RemoveAsync();
         _logs.TryRemove((topicId, partition), out _);
     }
 
@@ -235,23 +234,29 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         await _context.Recovery.StopAsync();
         // A close must not pass a large write, which would open its log again.
         await _context.Io.Appends.RunAsync(DiskClaim.Last, () => { });
-        await Task.WhenAll(_logs.Values.Where(log => log.IsInUse).Select(log => log.CloseAsync()));
+        await Task.WhenAll(_logs.Values.Where(log => log.Files.IsInUse).Select(log => log.Files.CloseAsync()));
         await _context.Io.Flushes.RunAsync(_wal.Dispose);
         _context.Io.Dispose();
         _context.Metrics.Dispose();
     }
 
-    private PartitionLog Make(TopicId topicId, int partition, LogConfig config) =>
-        new(_context, DirectoryOf(topicId, partition), config, topicId == _ungated ? null : Gate)
+    private PartitionLog Make(TopicId topicId, int partition, LogConfig config)
+    {
+        bool isInternal = IsInternal?.Invoke(topicId) == true;
+        var settings = new LogSettings(DirectoryOf(topicId, partition), config)
         {
             Key = (topicId, partition),
-            Activity = new LogActivity(topicId, _active),
-            RemotePart =
-                Tier is { } tier && IsInternal?.Invoke(topicId) != true ? new(() => new RemoteLog(tier, new(topicId, partition))) : null,
-            FindHolds = FindHolds is { } find && IsInternal?.Invoke(topicId) != true ? () => find(topicId, partition) : null,
-            RequiresEpoch = IsInternal?.Invoke(topicId) == true,
+            RequiresEpoch = isInternal,
             FindName = () => FindTopicName?.Invoke(topicId) is { } topic ? $"{topic}-{partition}" : null,
         };
+        return new PartitionLog(
+            _context,
+            settings,
+            topicId == _ungated ? null : Gate,
+            Tier is { } tier && !isInternal ? new(() => new RemoteLog(tier, new(topicId, partition))) : null,
+            FindHolds is { } find && !isInternal ? () => find(topicId, partition) : null
+        );
+    }
 
     // Another replica may be able to serve them.
     private void WakeReaders()
@@ -275,24 +280,26 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         lock (_limiting)
         {
             _context.OpenSegments.MakeRoom();
-            PartitionLog[] open = _context.Disk.IsNearFileLimit ? [.. _logs.Values.Where(log => log.IsOpen)] : [];
-            foreach (PartitionLog log in open.OrderByDescending(log => log.IdleTime).Take((open.Length + 9) / 10))
+            PartitionLog[] open = _context.Disk.IsNearFileLimit ? [.. _logs.Values.Where(log => log.Files.IsOpen)] : [];
+            foreach (PartitionLog log in open.OrderByDescending(log => log.Files.IdleTime).Take((open.Length + 9) / 10))
             {
-                log.CloseUnlessBusy();
+                log.Files.CloseUnlessBusy();
             }
         }
     }
 
     private async Task CloseIdleAsync()
     {
-        PartitionLog[] open = [.. _logs.Values.Where(log => log.IsOpen)];
+        PartitionLog[] open = [.. _logs.Values.Where(log => log.Files.IsOpen)];
         try
         {
             if (!_context.OpenSegments.IsEmpty)
             {
                 _ = _context.Io.Maintenance.RunAsync(_context.OpenSegments.CloseUnused);
             }
-            bool[] closed = await Task.WhenAll(open.Where(log => log.IdleTime >= _idle).Select(log => log.CloseIfIdleAsync(_idle)));
+            bool[] closed = await Task.WhenAll(
+                open.Where(log => log.Files.IdleTime >= _idle).Select(log => log.Files.CloseIfIdleAsync(_idle))
+            );
             if (open.Length > 0 && closed.Count(isClosed => isClosed) == open.Length)
             {
                 _fellIdle?.Invoke();

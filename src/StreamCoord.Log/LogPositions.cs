@@ -109,6 +109,9 @@ internal sealed class LogPositions
         }
     }
 
+    /// <summary>The exclusive end offset for readers at the given isolation level.</summary>
+    public Offset ReadableEnd(IsolationLevel isolation) => isolation == IsolationLevel.ReadCommitted ? LastStable : HighWatermark;
+
     /// <summary>Returns the high watermark, and the transactions that are not decided below it.</summary>
     public (Offset HighWatermark, UndecidedTransaction[] Undecided) ReadCommitted()
     {

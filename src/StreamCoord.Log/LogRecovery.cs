@@ -21,14 +21,14 @@ internal static partial class LogRecovery
 
     /// <summary>Opens the log in a directory; an absent or empty directory is an empty log.</summary>
     /// <param name="context">The shared log services.</param>
-    /// <param name="owner">The log's directory, configuration and label.</param>
+    /// <param name="directory">The log's directory.</param>
     /// <param name="isFirst">True on the first open in this process, when the files may have been modified externally.</param>
-    /// <param name="flushed">The offset below which this process has already flushed the log.</param>
-    public static OpenLog Open(LogContext context, PartitionLog owner, bool isFirst, Offset flushed)
+    /// <param name="create">Returns an empty log, whose flushed offset says what this process has already flushed.</param>
+    public static OpenLog Open(LogContext context, string directory, bool isFirst, Func<OpenLog> create)
     {
-        IReadOnlyList<DiskEntry> files = RemoveLeftovers(context, owner.Directory);
-        List<Segment> segments = SegmentFiles.FindSegments(context, owner.Directory, files);
-        var log = new OpenLog(context, owner, flushed);
+        IReadOnlyList<DiskEntry> files = RemoveLeftovers(context, directory);
+        List<Segment> segments = SegmentFiles.FindSegments(context, directory, files);
+        OpenLog log = create();
         bool isKept = false;
         try
         {
@@ -50,15 +50,15 @@ internal static partial class LogRecovery
                 segments.Union(log.Segments).ToList().ForEach(segment => segment.Retire());
             }
         }
-        return Open(context, owner, isFirst: true, flushed);
+        return Open(context, directory, isFirst: true, create);
     }
 
     private static void Load(LogContext context, OpenLog log, List<Segment> segments)
     {
-        (string directory, LogConfig config) = (log.Directory, log.Owner.Config);
+        (string directory, LogConfig config) = (log.Directory, log.Settings.Config);
         LogState? state = LogState.TryRead(context.Disk, directory);
         // With a tier, the records of lost segments may still be readable. In doubt, another replica refills this one.
-        if (state is { RemoteStart: null } && !(log.Owner.IsOnlyReplica ? log.Owner.MayBeTiered : log.Owner.IsTiered))
+        if (state is { RemoteStart: null } && !(log.Settings.IsOnlyReplica ? log.Tier.MayBeTiered : log.Tier.IsTiered))
         {
             LostRecords.KeepStart(context.Disk, directory, segments, state);
         }
@@ -303,7 +303,7 @@ internal static partial class LogRecovery
     {
         // When a log opens again, this process still knows its epochs, also that of the last batch.
         Offset offset = scanner.Header.BaseOffset;
-        LeaderEpoch known = offset < log.Owner.FlushedOffset ? log.Owner.EpochBefore(scanner.Header.NextOffset) : LeaderEpoch.Unknown;
+        LeaderEpoch known = offset < log.Published.Flushed ? log.Published.Epochs.Before(scanner.Header.NextOffset) : LeaderEpoch.Unknown;
         if (known != LeaderEpoch.Unknown && known != scanner.Header.LeaderEpoch)
         {
             log.Epochs.Append(known, offset);

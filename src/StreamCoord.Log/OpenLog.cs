@@ -5,6 +5,7 @@ using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Log;
 
@@ -20,7 +21,6 @@ namespace StreamCoord.Log;
 internal sealed class OpenLog
 {
     private readonly LogContext _context;
-    private readonly PartitionLog _owner;
 
     // Sorted by base offset; the last is the active segment. Replaced under the log's lock; any thread may read it.
     private Segment[] _segments = [];
@@ -48,20 +48,25 @@ internal sealed class OpenLog
     // Set under the log's lock, before the segments are retired; any thread may read it.
     private volatile bool _isReleased;
 
-    public OpenLog(LogContext context, PartitionLog owner, Offset flushed)
+    public OpenLog(LogContext context, LogSettings settings, LogPositions positions, LogTier tier, Lazy<PartitionKeys> keys, Offset flushed)
     {
         _context = context;
         _activeSinceMs = context.Now.SteadyMs;
-        (_owner, FlushedOffset) = (owner, flushed);
-        Appender = new BatchAppender(this, context);
+        (Settings, Published, Tier, FlushedOffset) = (settings, positions, tier, flushed);
+        Appender = new BatchAppender(this, context, keys);
     }
 
-    public string Directory => _owner.Directory;
+    public string Directory => Settings.Directory;
 
-    /// <inheritdoc cref="PartitionLog.Label"/>
-    public string Label => _owner.Label;
+    /// <inheritdoc cref="LogSettings.Label"/>
+    public string Label => Settings.Label;
 
-    public PartitionLog Owner => _owner;
+    public LogSettings Settings { get; }
+
+    /// <summary>The offsets that readers see. During a recovery, they are those from before the files were closed.</summary>
+    public LogPositions Published { get; }
+
+    public LogTier Tier { get; }
 
     public BatchAppender Appender { get; }
 
@@ -160,7 +165,7 @@ internal sealed class OpenLog
         StartOffset = startOffset;
         // The tier deletes what is below the readable start, so lost segments or a lost or outdated state file must not raise it. If the
         // tier has no such records, the leader corrects it.
-        bool mayHaveLostFiles = _owner.HasTier && state?.HadRecordsBelow(startOffset) != false;
+        bool mayHaveLostFiles = Tier.Exists && state?.HadRecordsBelow(startOffset) != false;
         ReadableStart = state?.RemoteStart ?? (mayHaveLostFiles ? state?.StartOffset ?? Offset.Zero : startOffset);
         EndOffset = endOffset;
         (FlushedOffset, _flushedPosition) = (endOffset, Segments is [.., Segment active] ? active.SizeBytes : 0);

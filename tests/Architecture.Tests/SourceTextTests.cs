@@ -89,7 +89,7 @@ public sealed partial class SourceTextTests
     [GeneratedRegex(@"\bOrleansException\b(?!\()|DbException or TimeoutException|TimeoutException or DbException")]
     private static partial Regex OutageList();
 
-    [GeneratedRegex(@"(Log|log|[tT]erm|replica)\.(DeleteRecordsAsync|RaiseStartOffsetAsync|TruncateAsync)\(")]
+    [GeneratedRegex(@"(Maintenance|Replication|[tT]erm|replica)\.(DeleteRecordsAsync|RaiseStartOffsetAsync|TruncateAsync)\(")]
     private static partial Regex RecordRemoval();
 
     [GeneratedRegex(@"\bpartial (class|struct|record)\b")]

@@ -18,10 +18,10 @@ public sealed class AppendTests
         BatchPatch.SetBaseOffset(expected, new Offset(1));
         BatchPatch.SetLeaderEpoch(expected, harness.Log.Epoch);
 
-        AppendReply reply = await harness.Log.AppendAsync(sent, RequiredAcks.All);
+        AppendReply reply = await harness.Log.Appends.AppendAsync(sent, RequiredAcks.All);
 
         Assert.Equal((1, 2), (reply.BaseOffset.Value, reply.LastOffset.Value));
-        FetchReply fetched = await harness.Log.ReadAsync(new Offset(1), 1);
+        FetchReply fetched = await harness.Log.Reads.ReadAsync(new Offset(1), 1);
         Assert.Equal(expected, fetched.Data.Bytes.ToArray());
     }
 
@@ -65,14 +65,14 @@ public sealed class AppendTests
     public async Task Append_WithAcksLeader_IsSeenAfterTheFlushInterval()
     {
         await using LogHarness harness = await LogHarness.StartAsync(configs: ("flush.ms", "500"));
-        AppendReply reply = await harness.Log.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.Leader);
+        AppendReply reply = await harness.Log.Appends.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.Leader);
         Assert.Equal(ErrorCode.None, reply.Error);
         Assert.Equal(0, harness.Log.HighWatermark.Value);
 
         await harness.Io.Appends.RunAsync(() => { }); // The timer is armed shortly after the reply.
         harness.Time.Advance(TimeSpan.FromMilliseconds(500));
-        await harness.Log.MeasureAsync();
-        await harness.Log.TruncateAsync(new Offset(1)); // Queued after the flush on the single append thread.
+        await harness.Log.Lookups.MeasureAsync();
+        await harness.Log.Replication.TruncateAsync(new Offset(1)); // Queued after the flush on the single append thread.
 
         Assert.Equal(1, harness.Log.HighWatermark.Value);
     }
@@ -81,9 +81,9 @@ public sealed class AppendTests
     public async Task WaitForRecords_FlushesWhatIsWrittenAndNotFlushed()
     {
         await using LogHarness harness = await LogHarness.StartAsync();
-        await harness.Log.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.Leader);
+        await harness.Log.Appends.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.Leader);
 
-        await harness.Log.WaitForRecordsAsync(Offset.Zero, TestContext.Current.CancellationToken);
+        await harness.Log.Reads.WaitForRecordsAsync(Offset.Zero, TestContext.Current.CancellationToken);
         Assert.Single(await harness.ReadAllAsync());
     }
 
@@ -95,10 +95,10 @@ public sealed class AppendTests
         {
             // Nothing else flushes this, because the clock does not advance.
             Task<AppendReply> append = Task.Run(() =>
-                harness.Log.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.Leader)
+                harness.Log.Appends.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.Leader)
             );
             await harness
-                .Log.WaitForRecordsAsync(new Offset(i), TestContext.Current.CancellationToken)
+                .Log.Reads.WaitForRecordsAsync(new Offset(i), TestContext.Current.CancellationToken)
                 .WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken);
             await append;
         }
@@ -109,7 +109,8 @@ public sealed class AppendTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         var flushes = new List<Task>();
-        harness.Simulated.OnFlush = () => flushes.Add(harness.Log.WaitForRecordsAsync(harness.Log.HighWatermark, CancellationToken.None));
+        harness.Simulated.OnFlush = () =>
+            flushes.Add(harness.Log.Reads.WaitForRecordsAsync(harness.Log.HighWatermark, CancellationToken.None));
         int before = harness.Simulated.FlushCount;
 
         await harness.AppendAsync(harness.Record("value"));
@@ -123,7 +124,7 @@ public sealed class AppendTests
     public async Task Append_WithoutAnEpoch_IsRefused()
     {
         await using LogHarness harness = await LogHarness.StartAsync();
-        await harness.Log.TruncateAsync(Offset.Zero);
+        await harness.Log.Replication.TruncateAsync(Offset.Zero);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await harness.AppendAsync(harness.Record("value"))).Error);
     }
 
@@ -151,23 +152,28 @@ public sealed class AppendTests
             BaseSequence = 0,
             IsTransactional = true,
         };
-        AppendReply refused = await harness.Log.AppendAsync(
+        AppendReply refused = await harness.Log.Appends.AppendAsync(
             TestRecord.Batch(transactional, harness.Record("value", "key")),
             RequiredAcks.All
         );
         Assert.Equal(ErrorCode.InvalidTxnState, refused.Error);
-        Assert.Equal(ErrorCode.InvalidRecord, (await harness.Log.AppendAsync(RecordData.Empty, RequiredAcks.All)).Error);
+        Assert.Equal(ErrorCode.InvalidRecord, (await harness.Log.Appends.AppendAsync(RecordData.Empty, RequiredAcks.All)).Error);
         using RecordData valid = TestRecord.Batch(harness.Record(new string('v', 150), "key"));
-        Assert.Equal(ErrorCode.InvalidRequiredAcks, (await harness.Log.AppendAsync(valid, (RequiredAcks)7)).Error);
+        Assert.Equal(ErrorCode.InvalidRequiredAcks, (await harness.Log.Appends.AppendAsync(valid, (RequiredAcks)7)).Error);
         byte[] threeBatches = [.. valid.Bytes.Span, .. valid.Bytes.Span, .. valid.Bytes.Span];
-        Assert.Equal(ErrorCode.RecordListTooLarge, (await harness.Log.AppendAsync(new RecordData(threeBatches), RequiredAcks.All)).Error);
+        Assert.Equal(
+            ErrorCode.RecordListTooLarge,
+            (await harness.Log.Appends.AppendAsync(new RecordData(threeBatches), RequiredAcks.All)).Error
+        );
         Assert.Equal(
             ErrorCode.CorruptMessage,
-            (await harness.Log.AppendAsync(new RecordData(threeBatches.AsMemory(0, threeBatches.Length - 1)), RequiredAcks.All)).Error
+            (
+                await harness.Log.Appends.AppendAsync(new RecordData(threeBatches.AsMemory(0, threeBatches.Length - 1)), RequiredAcks.All)
+            ).Error
         );
 
         Assert.Equal(0, harness.Log.EndOffset.Value);
-        Assert.Equal(ErrorCode.None, (await harness.Log.AppendAsync(valid, RequiredAcks.All)).Error);
+        Assert.Equal(ErrorCode.None, (await harness.Log.Appends.AppendAsync(valid, RequiredAcks.All)).Error);
 
         async Task RefusedAsync(ErrorCode error, TestRecord record)
         {
@@ -180,7 +186,7 @@ public sealed class AppendTests
         {
             byte[] batch = TestRecord.Batch(harness.Record("value", "key")).Bytes.ToArray();
             spoil(batch);
-            Assert.Equal(error, (await harness.Log.AppendAsync(new RecordData(batch), RequiredAcks.All)).Error);
+            Assert.Equal(error, (await harness.Log.Appends.AppendAsync(new RecordData(batch), RequiredAcks.All)).Error);
         }
     }
 
@@ -205,12 +211,12 @@ public sealed class AppendTests
         foreach (CompressionCodec sent in Enum.GetValues<CompressionCodec>())
         {
             TestRecord[] records = [harness.Record(new string('v', 500), "k"), harness.Record(null, "k")];
-            AppendReply reply = await harness.Log.AppendAsync(
+            AppendReply reply = await harness.Log.Appends.AppendAsync(
                 TestRecord.Batch(new RecordBatchBuilder { Codec = sent }, records),
                 RequiredAcks.All
             );
             Assert.Equal(ErrorCode.None, reply.Error);
-            FetchReply fetched = await harness.Log.ReadAsync(reply.BaseOffset, 1);
+            FetchReply fetched = await harness.Log.Reads.ReadAsync(reply.BaseOffset, 1);
             Assert.True(BatchHeader.TryRead(fetched.Data.Bytes.Span, out BatchHeader header));
             Assert.Equal(codec, header.Compression);
             Assert.Equal(records, TestRecord.Decode(fetched.Data.Bytes).Select(pair => pair.Record));
@@ -260,14 +266,14 @@ public sealed class AppendTests
     public async Task ReadProducers_ReportsWhatIsRemembered_AlsoAfterARestart()
     {
         await using LogHarness harness = await LogHarness.StartAsync();
-        Assert.Empty(await harness.Log.ReadProducersAsync());
+        Assert.Empty(await harness.Log.Lookups.ReadProducersAsync());
         await ProduceAsync(harness, 0, 0);
         await ProduceAsync(harness, 1, 0);
         await ProduceAsync(harness, 1, 2);
         ProducerDescription[] expected = [new ProducerDescription(77, 1, 3, harness.NowMs, -1, Offset.None)];
-        Assert.Equal(expected, await harness.Log.ReadProducersAsync());
+        Assert.Equal(expected, await harness.Log.Lookups.ReadProducersAsync());
         await harness.RestartAsync();
-        Assert.Equal(expected, await harness.Log.ReadProducersAsync());
+        Assert.Equal(expected, await harness.Log.Lookups.ReadProducersAsync());
     }
 
     [Fact]
@@ -293,7 +299,7 @@ public sealed class AppendTests
     }
 
     private static Task<AppendReply> ProduceAsync(LogHarness harness, short epoch, int sequence) =>
-        harness.Log.AppendAsync(
+        harness.Log.Appends.AppendAsync(
             TestRecord.Batch(
                 new RecordBatchBuilder
                 {
@@ -322,7 +328,7 @@ public sealed class AppendTests
             await using LogHarness harness = await LogHarness.StartAsync(configs: [("compression.type", codec), (config, level)]);
             Assert.Equal(ErrorCode.None, (await harness.AppendAsync(harness.Record(text))).Error);
             Assert.Equal(text, Assert.Single(await harness.ReadAllAsync(maxBytes: 1_000_000)).Record.Value);
-            return (await harness.Log.MeasureAsync()).SizeBytes;
+            return (await harness.Log.Lookups.MeasureAsync()).SizeBytes;
         }
     }
 }

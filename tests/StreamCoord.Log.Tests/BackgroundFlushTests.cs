@@ -89,7 +89,7 @@ public sealed class BackgroundFlushTests
 
         Assert.Equal((3, 1, false), during);
         Assert.Equal((expected, expected), ((await first).Error, (await second).Error));
-        await harness.Log.RecoverAsync();
+        await harness.Log.Files.RecoverAsync();
         Assert.Equal(kept, (await ReadAfterCrashAsync(harness)).Count);
     }
 
@@ -136,14 +136,16 @@ public sealed class BackgroundFlushTests
             ];
 
             AppendReply[] replies = await Task.WhenAll(
-                records.Select(record => harness.Log.AppendInlineAsync(new AppendRequest(TestRecord.Batch(record), RequiredAcks.All)))
+                records.Select(record =>
+                    harness.Log.Appends.AppendInlineAsync(new AppendRequest(TestRecord.Batch(record), RequiredAcks.All))
+                )
             );
             await harness.CrashAsync(random);
 
             string?[] acknowledged = [.. records.Where((_, i) => replies[i].Error == ErrorCode.None).Select(record => record.Key)];
             for (int i = 0; i < acknowledged.Length; i++)
             {
-                using RecordData data = (await harness.Log.ReadAsync(new Offset(i), 1)).Data;
+                using RecordData data = (await harness.Log.Reads.ReadAsync(new Offset(i), 1)).Data;
                 Assert.Equal(acknowledged[i], TestRecord.Decode(data.Bytes)[0].Record.Key);
             }
         }
@@ -179,7 +181,7 @@ public sealed class BackgroundFlushTests
         Task cut;
         using (HeldFlush flush = await HoldAsync(harness))
         {
-            cut = harness.Log.TruncateAsync(new Offset(1));
+            cut = harness.Log.Replication.TruncateAsync(new Offset(1));
             flush.Fails = true;
         }
         await cut;
@@ -195,7 +197,7 @@ public sealed class BackgroundFlushTests
         Task<DeleteRecordsReply> delete;
         using (HeldFlush flush = await HoldAsync(harness))
         {
-            delete = harness.Log.DeleteRecordsAsync(new Offset(1));
+            delete = harness.Log.Maintenance.DeleteRecordsAsync(new Offset(1));
             flush.Fails = true;
         }
         await delete;
@@ -213,7 +215,7 @@ public sealed class BackgroundFlushTests
         Task close;
         using (HeldFlush flush = await HoldAsync(harness))
         {
-            close = harness.Log.CloseAsync();
+            close = harness.Log.Files.CloseAsync();
             flush.Fails = true;
         }
         await close;

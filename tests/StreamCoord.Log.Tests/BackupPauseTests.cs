@@ -17,15 +17,15 @@ public sealed class BackupPauseTests
         await using LogHarness harness = await LogHarness.StartAsync(configs: Expiring);
         await WriteExpiredAsync(harness, () => harness.Log.EndOffset.Value < 10);
         harness.Pause.Extend(_backup, Lease);
-        await harness.Log.RetainAsync();
+        await harness.Log.Maintenance.RetainAsync();
         Assert.Equal(0, harness.Log.StartOffset.Value);
 
         Assert.True(harness.Pause.TryNarrow(_backup, Lease, (_, _) => new Offset(4)));
-        await harness.Log.RetainAsync();
+        await harness.Log.Maintenance.RetainAsync();
         Assert.Equal(4, harness.Log.StartOffset.Value);
 
         Assert.True(harness.Pause.TryNarrow(_backup, Lease, (_, partition) => partition == 1 ? Offset.Zero : null));
-        await harness.Log.RetainAsync();
+        await harness.Log.Maintenance.RetainAsync();
         Assert.Equal(10, harness.Log.StartOffset.Value);
     }
 
@@ -36,11 +36,11 @@ public sealed class BackupPauseTests
         await harness.Manager.CheckSpaceAsync();
         await WriteExpiredAsync(harness, () => harness.Manager.Space.Level < DiskLevel.Full);
         harness.Pause.Extend(_backup, Lease);
-        await harness.Log.RetainAsync();
+        await harness.Log.Maintenance.RetainAsync();
         Assert.Equal(0, harness.Log.StartOffset.Value);
 
         Assert.True(harness.Pause.TryNarrow(_backup, Lease, (_, _) => Offset.Zero));
-        await harness.Log.RetainAsync();
+        await harness.Log.Maintenance.RetainAsync();
 
         Assert.Equal(harness.Log.EndOffset, harness.Log.StartOffset);
         harness.Pause.Extend(_backup, Lease);

@@ -17,12 +17,15 @@ public sealed class CommitLimitTests
     {
         await using LogHarness harness = await StartAsync(flushMessages);
         Task<AppendReply> all = harness.AppendAsync(harness.Record("a"), harness.Record("b"));
-        Assert.Equal(2, (await harness.Log.AppendAsync(TestRecord.Batch(harness.Record("c")), RequiredAcks.Leader)).BaseOffset.Value);
+        Assert.Equal(
+            2,
+            (await harness.Log.Appends.AppendAsync(TestRecord.Batch(harness.Record("c")), RequiredAcks.Leader)).BaseOffset.Value
+        );
         Assert.Equal((0, 3), (harness.Log.HighWatermark.Value, harness.Log.EndOffset.Value));
 
-        harness.Log.CommitLimit = new Offset(1);
+        harness.Log.Replication.CommitLimit = new Offset(1);
         Assert.False(all.IsCompleted);
-        harness.Log.CommitLimit = new Offset(2);
+        harness.Log.Replication.CommitLimit = new Offset(2);
         AppendReply reply = await all;
         Assert.Equal((ErrorCode.None, 0, 1), (reply.Error, reply.BaseOffset.Value, reply.LastOffset.Value));
         Assert.Equal(2, harness.Log.HighWatermark.Value);
@@ -34,7 +37,7 @@ public sealed class CommitLimitTests
         await using LogHarness harness = await StartAsync(Never);
         Task<AppendReply> append = harness.AppendAsync(harness.Record("a"));
         await EndAsync(harness, 1);
-        harness.Log.CommitLimit = new Offset(1);
+        harness.Log.Replication.CommitLimit = new Offset(1);
         await append;
         Assert.Equal(Offset.Zero, harness.Log.FlushedOffset);
     }
@@ -43,12 +46,12 @@ public sealed class CommitLimitTests
     public async Task WhatIsNotFlushed_IsNotCommitted_WhateverTheLimit()
     {
         await using LogHarness harness = await StartAsync();
-        harness.Log.CommitLimit = new Offset(100);
-        await harness.Log.AppendAsync(TestRecord.Batch(harness.Record("written")), RequiredAcks.Leader);
+        harness.Log.Replication.CommitLimit = new Offset(100);
+        await harness.Log.Appends.AppendAsync(TestRecord.Batch(harness.Record("written")), RequiredAcks.Leader);
         Assert.Equal((0, 1), (harness.Log.HighWatermark.Value, harness.Log.EndOffset.Value));
         await harness.AppendAsync(harness.Record("flushed"));
         Assert.Equal(2, harness.Log.HighWatermark.Value);
-        harness.Log.CommitLimit = new Offset(1);
+        harness.Log.Replication.CommitLimit = new Offset(1);
         Assert.Equal(2, harness.Log.HighWatermark.Value);
     }
 
@@ -59,12 +62,12 @@ public sealed class CommitLimitTests
         _ = harness.AppendAsync(harness.Record("a"), harness.Record("b"));
         Task<AppendReply> second = harness.AppendAsync(harness.Record("c"));
         await EndAsync(harness, 3);
-        Task wait = harness.Log.WaitForRecordsAsync(Offset.Zero, TestContext.Current.CancellationToken);
+        Task wait = harness.Log.Reads.WaitForRecordsAsync(Offset.Zero, TestContext.Current.CancellationToken);
         Assert.Empty(await harness.ReadAllAsync());
         // A partially committed batch is not visible.
-        harness.Log.CommitLimit = new Offset(1);
-        Assert.Equal(0, (await harness.Log.ReadAsync(Offset.Zero, 1000)).Data.Bytes.Length);
-        harness.Log.CommitLimit = new Offset(2);
+        harness.Log.Replication.CommitLimit = new Offset(1);
+        Assert.Equal(0, (await harness.Log.Reads.ReadAsync(Offset.Zero, 1000)).Data.Bytes.Length);
+        harness.Log.Replication.CommitLimit = new Offset(2);
         await wait;
         Assert.Equal(["a", "b"], (await harness.ReadAllAsync()).Select(pair => pair.Record.Value));
         Assert.False(second.IsCompleted);
@@ -81,12 +84,12 @@ public sealed class CommitLimitTests
         Task<AppendReply> again = SendAsync(harness, 0);
         await harness.Io.Appends.RunAsync(() => { });
         Assert.False(again.IsCompleted);
-        harness.Log.CommitLimit = new Offset(1);
+        harness.Log.Replication.CommitLimit = new Offset(1);
         Assert.Equal((0, 0), ((await first).BaseOffset.Value, (await again).BaseOffset.Value));
         Assert.False(next.IsCompleted);
         // The reply is immediate if the batch is already committed.
         Assert.Equal(0, (await SendAsync(harness, 0)).BaseOffset.Value);
-        harness.Log.CommitLimit = new Offset(2);
+        harness.Log.Replication.CommitLimit = new Offset(2);
         Assert.Equal(1, (await next).BaseOffset.Value);
     }
 
@@ -96,13 +99,13 @@ public sealed class CommitLimitTests
         await using LogHarness harness = await StartAsync();
         Task<AppendReply> waiting = harness.AppendAsync(harness.Record("a"));
         await EndAsync(harness, 1);
-        harness.Log.EndEpoch(ErrorCode.FencedLeaderEpoch, "over");
+        harness.Log.Replication.EndEpoch(ErrorCode.FencedLeaderEpoch, "over");
         Assert.Equal((ErrorCode.FencedLeaderEpoch, "over"), ((await waiting).Error, (await waiting).Message));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await harness.AppendAsync(harness.Record("b"))).Error);
         await harness.LeadAsync();
         Task<AppendReply> led = harness.AppendAsync(harness.Record("c"));
         await EndAsync(harness, 2);
-        harness.Log.CommitLimit = new Offset(2);
+        harness.Log.Replication.CommitLimit = new Offset(2);
         Assert.Equal(1, (await led).BaseOffset.Value);
         Assert.Equal(2, (await harness.ReadAllAsync()).Count);
     }
@@ -120,7 +123,7 @@ public sealed class CommitLimitTests
         };
         Task<AppendReply> append = harness.AppendAsync(harness.Record("a"));
         await begun.Task;
-        harness.Log.EndEpoch(ErrorCode.FencedLeaderEpoch, "over");
+        harness.Log.Replication.EndEpoch(ErrorCode.FencedLeaderEpoch, "over");
         harness.Simulated.OnFlush = null;
         held.Set();
         Assert.Equal(ErrorCode.FencedLeaderEpoch, (await append).Error);
@@ -132,11 +135,11 @@ public sealed class CommitLimitTests
         await using LogHarness harness = await StartAsync();
         Task<AppendReply> waiting = harness.AppendAsync(harness.Record("a"));
         await EndAsync(harness, 1);
-        harness.Log.RefuseUncommitted(ErrorCode.NotEnoughReplicasAfterAppend, "too few");
+        harness.Log.Replication.RefuseUncommitted(ErrorCode.NotEnoughReplicasAfterAppend, "too few");
         Assert.Equal(ErrorCode.NotEnoughReplicasAfterAppend, (await waiting).Error);
         Task<AppendReply> next = harness.AppendAsync(harness.Record("b"));
         await EndAsync(harness, 2);
-        harness.Log.CommitLimit = new Offset(2);
+        harness.Log.Replication.CommitLimit = new Offset(2);
         Assert.Equal(1, (await next).BaseOffset.Value);
     }
 
@@ -148,10 +151,10 @@ public sealed class CommitLimitTests
         await EndAsync(harness, 1);
         Task<AppendReply> cut = harness.AppendAsync(harness.Record("cut"));
         await EndAsync(harness, 2);
-        await harness.Log.TruncateAsync(new Offset(1));
+        await harness.Log.Replication.TruncateAsync(new Offset(1));
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await cut).Error);
         Assert.False(kept.IsCompleted);
-        harness.Log.CommitLimit = new Offset(1);
+        harness.Log.Replication.CommitLimit = new Offset(1);
         Assert.Equal(ErrorCode.None, (await kept).Error);
     }
 
@@ -174,13 +177,13 @@ public sealed class CommitLimitTests
         Task<AppendReply> waiting = harness.AppendAsync(harness.Record("a"));
         await EndAsync(harness, 1);
         await harness.Io.Appends.RunAsync(() => { });
-        Assert.False(await harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
-        await harness.Log.CloseAsync();
+        Assert.False(await harness.Log.Files.CloseIfIdleAsync(TimeSpan.Zero));
+        await harness.Log.Files.CloseAsync();
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await waiting).Error);
 
         Task<AppendReply> removed = harness.AppendAsync(harness.Record("b"));
         await EndAsync(harness, 2);
-        await harness.Log.RemoveAsync();
+        await harness.Log.Files.RemoveAsync();
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await removed).Error);
     }
 
@@ -195,18 +198,18 @@ public sealed class CommitLimitTests
                 QueuedBytesMax = 1_000,
             }
         );
-        harness.Log.CommitLimit = Offset.Zero;
+        harness.Log.Replication.CommitLimit = Offset.Zero;
         Task<AppendReply> waiting = harness.AppendAsync(harness.Record(new string('v', 2_000)));
         await EndAsync(harness, 1);
         await harness.Io.Appends.RunAsync(() => { });
         Assert.Equal(ErrorCode.RequestTimedOut, (await harness.AppendAsync(harness.Record("too much"))).Error);
         // A caller whose appends overlap must know this before it begins the next.
         var refused = new AppendRequest(TestRecord.Batch([harness.Record("too much")]), RequiredAcks.All);
-        Assert.All(Enumerable.Range(0, 1_000), _ => Assert.True(harness.Log.AppendInlineAsync(refused).IsCompleted));
-        harness.Log.CommitLimit = new Offset(1);
+        Assert.All(Enumerable.Range(0, 1_000), _ => Assert.True(harness.Log.Appends.AppendInlineAsync(refused).IsCompleted));
+        harness.Log.Replication.CommitLimit = new Offset(1);
         await waiting;
         Task<AppendReply> next = harness.AppendAsync(harness.Record("again"));
-        harness.Log.CommitLimit = new Offset(2);
+        harness.Log.Replication.CommitLimit = new Offset(2);
         Assert.Equal(ErrorCode.None, (await next).Error);
     }
 
@@ -224,9 +227,9 @@ public sealed class CommitLimitTests
         await harness.RestartAsync();
         Assert.Equal((0, 0, 6), (harness.Log.HighWatermark.Value, harness.Log.LastStableOffset.Value, harness.Log.EndOffset.Value));
         // The marker precedes the snapshot written at shutdown.
-        harness.Log.CommitLimit = new Offset(3);
+        harness.Log.Replication.CommitLimit = new Offset(3);
         Assert.Equal((3, 0), (harness.Log.HighWatermark.Value, harness.Log.LastStableOffset.Value));
-        harness.Log.CommitLimit = new Offset(6);
+        harness.Log.Replication.CommitLimit = new Offset(6);
         Assert.Equal((6, 6), (harness.Log.HighWatermark.Value, harness.Log.LastStableOffset.Value));
     }
 
@@ -242,13 +245,13 @@ public sealed class CommitLimitTests
         _ = harness.AppendAsync(harness.Record(new string('v', 700_000)));
         _ = harness.AppendAsync(harness.Record(new string('v', 700_000)));
         await EndAsync(harness, 4);
-        harness.Log.CommitLimit = new Offset(1);
+        harness.Log.Replication.CommitLimit = new Offset(1);
         Assert.Equal((1, 0), (harness.Log.HighWatermark.Value, harness.Log.LastStableOffset.Value));
         Assert.False(marker.IsCompleted);
-        await harness.Log.CloseAsync();
-        await harness.Log.RecoverAsync();
+        await harness.Log.Files.CloseAsync();
+        await harness.Log.Files.RecoverAsync();
         Assert.Equal((1, 0), (harness.Log.HighWatermark.Value, harness.Log.LastStableOffset.Value));
-        harness.Log.CommitLimit = new Offset(2);
+        harness.Log.Replication.CommitLimit = new Offset(2);
         Assert.Equal((2, 2), (harness.Log.HighWatermark.Value, harness.Log.LastStableOffset.Value));
     }
 
@@ -257,11 +260,11 @@ public sealed class CommitLimitTests
     {
         await using LogHarness harness = await StartAsync();
         List<(long End, long Flushed)> seen = [];
-        harness.Log.Moved = () => seen.Add((harness.Log.EndOffset.Value, harness.Log.FlushedOffset.Value));
+        harness.Log.Attach(new MoveWatcher(() => seen.Add((harness.Log.EndOffset.Value, harness.Log.FlushedOffset.Value))));
         _ = harness.AppendAsync(harness.Record("a"));
         await EndAsync(harness, 1);
         await harness.Io.Appends.RunAsync(() => { });
-        await harness.Log.TruncateAsync(Offset.Zero);
+        await harness.Log.Replication.TruncateAsync(Offset.Zero);
         Assert.Equal([(1, 0), (1, 1), (0, 0)], seen);
     }
 
@@ -283,7 +286,7 @@ public sealed class CommitLimitTests
             ("flush.messages", flushMessages),
             ("index.interval.bytes", "200")
         );
-        harness.Log.CommitLimit = Offset.Zero;
+        harness.Log.Replication.CommitLimit = Offset.Zero;
         long committed = 0;
         using var done = new CancellationTokenSource();
         Task committing = Task.Run(() => Commit(new Random(seed)), CancellationToken.None);
@@ -295,7 +298,7 @@ public sealed class CommitLimitTests
         await Task.WhenAll(Enumerable.Range(0, 4).Select(writer => Task.Run(() => WriteAsync(new Random(seed - writer)))));
         await done.CancelAsync();
         await Task.WhenAll([committing, .. reading]);
-        Assert.True(harness.Log.HighWatermark <= harness.Log.CommitLimit);
+        Assert.True(harness.Log.HighWatermark <= harness.Log.Replication.CommitLimit);
 
         void Commit(Random random)
         {
@@ -305,7 +308,7 @@ public sealed class CommitLimitTests
                 // Record the limit before applying it, so that a thread that sees its effect also sees the recorded value.
                 long next = random.NextInt64(committed, end + 1 + random.Next(2));
                 Interlocked.Exchange(ref committed, next);
-                harness.Log.CommitLimit = new Offset(next);
+                harness.Log.Replication.CommitLimit = new Offset(next);
                 Thread.Yield();
             }
         }
@@ -333,7 +336,7 @@ public sealed class CommitLimitTests
                 Offset highWatermark = harness.Log.HighWatermark;
                 Assert.True(highWatermark >= seen, $"the high watermark fell from {seen} to {highWatermark}");
                 seen = highWatermark;
-                using RecordData data = (await harness.Log.ReadAsync(new Offset(random.NextInt64(0, seen.Value + 1)), 2_000)).Data;
+                using RecordData data = (await harness.Log.Reads.ReadAsync(new Offset(random.NextInt64(0, seen.Value + 1)), 2_000)).Data;
                 var batches = new BatchSequence(data.Bytes.Span);
                 while (batches.MoveNext(out BatchHeader header, out _))
                 {
@@ -349,7 +352,7 @@ public sealed class CommitLimitTests
     private static async Task<LogHarness> StartAsync(string flushMessages = "1")
     {
         LogHarness harness = await LogHarness.StartAsync(configs: ("flush.messages", flushMessages));
-        harness.CommitLimit = harness.Log.CommitLimit = Offset.Zero;
+        harness.CommitLimit = harness.Log.Replication.CommitLimit = Offset.Zero;
         return harness;
     }
 
@@ -363,7 +366,7 @@ public sealed class CommitLimitTests
     }
 
     private static Task<AppendReply> SendAsync(LogHarness harness, int sequence) =>
-        harness.Log.AppendAsync(
+        harness.Log.Appends.AppendAsync(
             TestRecord.Batch(
                 new RecordBatchBuilder
                 {
@@ -375,4 +378,19 @@ public sealed class CommitLimitTests
             ),
             RequiredAcks.All
         );
+
+    private sealed class MoveWatcher(Action moved) : ILogOwner
+    {
+        public bool IsReplicaAway => false;
+
+        public long UnnoticedLagMs => 0;
+
+        public bool KeepsTombstones => false;
+
+        public void OnMoved() => moved();
+
+        public void OnChanged() { }
+
+        public void OnEpochEnded() { }
+    }
 }

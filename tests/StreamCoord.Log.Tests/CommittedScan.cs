@@ -11,7 +11,7 @@ internal static class CommittedScan
         List<(long, TestRecord)> records = [];
         for (Offset at = log.StartOffset; at < log.LastStableOffset; )
         {
-            FetchReply reply = await log.ReadAsync(at, maxBytes, IsolationLevel.ReadCommitted);
+            FetchReply reply = await log.Reads.ReadAsync(at, maxBytes, IsolationLevel.ReadCommitted);
             using RecordData data = reply.Data;
             Assert.False(data.Bytes.IsEmpty, $"Nothing at {at}: {reply.Message}");
             var committed = new CommittedFilter(reply.Aborted);

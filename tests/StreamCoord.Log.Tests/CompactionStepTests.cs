@@ -31,13 +31,13 @@ public sealed class CompactionStepTests
         await using LogHarness harness = await LogHarness.StartAsync(options: Throttled, configs: Compacted);
         await WriteAsync(harness, 300, i => $"k{i % 7}");
         PartitionLog other = harness.Manager.Get(LogHarness.Topic, 1, LogConfig.Default with { RetentionMs = 0 });
-        await other.BeginEpochAsync(new LeaderEpoch(1));
-        await other.AppendAsync(TestRecord.Batch(new TestRecord(null, "old", harness.NowMs - 1)), Partitions.RequiredAcks.All);
+        await other.Replication.BeginEpochAsync(new LeaderEpoch(1));
+        await other.Appends.AppendAsync(TestRecord.Batch(new TestRecord(null, "old", harness.NowMs - 1)), Partitions.RequiredAcks.All);
         long readBefore = harness.Simulated.ReadBytes;
-        Task compacting = harness.Log.CompactAsync();
+        Task compacting = harness.Log.Maintenance.CompactAsync();
         await Poll.UntilAsync(() => harness.Simulated.ReadBytes > readBefore + BytesPerSecond / 2);
 
-        await other.RetainAsync();
+        await other.Maintenance.RetainAsync();
 
         Assert.Equal((1, false), (other.StartOffset.Value, compacting.IsCompleted));
         await Poll.AdvanceUntilAsync(() => harness.Time.Advance(TimeSpan.FromMilliseconds(200)), () => compacting.IsCompleted);
@@ -59,20 +59,20 @@ public sealed class CompactionStepTests
             for (int i = 0; i < 200; i++)
             {
                 await harness.AppendAsync(harness.Record(i < 150 ? new string('v', 1_000) : null, $"k{i % 50}"));
-                await (i % 5 == 4 ? harness.Log.RollAsync() : Task.CompletedTask);
+                await (i % 5 == 4 ? harness.Log.Maintenance.RollAsync() : Task.CompletedTask);
             }
-            Task<CompactionOutcome> compacting = harness.Log.CompactUpToAsync(long.MaxValue);
+            Task<CompactionOutcome> compacting = harness.Log.Maintenance.CompactAsync(long.MaxValue);
             while (!compacting.IsCompleted)
             {
-                await harness.Log.DeleteRecordsAsync(Offset.Min(harness.Log.StartOffset + random.Next(8), new Offset(140)));
-                await harness.Log.RetainAsync();
+                await harness.Log.Maintenance.DeleteRecordsAsync(Offset.Min(harness.Log.StartOffset + random.Next(8), new Offset(140)));
+                await harness.Log.Maintenance.RetainAsync();
                 harness.Time.Advance(TimeSpan.FromMilliseconds(random.Next(200)));
             }
 
             Assert.True(await compacting == CompactionOutcome.CaughtUp, $"seed {seed}");
             await harness.RestartAsync();
             Assert.Equal(Enumerable.Range(150, 50), (await harness.ReadAllAsync()).Select(each => (int)each.Offset));
-            Assert.Empty((await harness.Log.VerifyAsync()).Damage);
+            Assert.Empty((await harness.Log.Lookups.VerifyAsync()).Damage);
             Assert.Empty(harness.Simulated.Find(SegmentFileName.CleanedSuffix));
         }
     }
@@ -84,12 +84,12 @@ public sealed class CompactionStepTests
         await WriteAsync(harness, 180, i => $"k{i}");
         int flushesBefore = harness.Simulated.FlushCount;
 
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.CompactAsync();
 
         // Only the state file.
         Assert.InRange(harness.Simulated.FlushCount - flushesBefore, 1, 2);
         await WriteAsync(harness, 1, _ => "k15");
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.CompactAsync();
         Assert.Equal(Enumerable.Range(0, 181).Except([15]), (await harness.ReadAllAsync()).Select(each => (int)each.Offset));
     }
 
@@ -101,10 +101,10 @@ public sealed class CompactionStepTests
         await WriteAsync(harness, 1, _ => "first");
         await WriteAsync(harness, 1, _ => "second");
 
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.CompactAsync();
 
         // The large one, the two small ones together, and the active one.
-        Assert.Equal(3, (await harness.Log.MeasureAsync()).SegmentCount);
+        Assert.Equal(3, (await harness.Log.Lookups.MeasureAsync()).SegmentCount);
     }
 
     [Fact]
@@ -113,9 +113,9 @@ public sealed class CompactionStepTests
         await using LogHarness harness = await LogHarness.StartAsync(options: new() { CompactionKeysMax = 60 }, configs: Compacted);
         await WriteAsync(harness, 100, i => $"k{i}");
 
-        Assert.Equal(CompactionOutcome.TooLarge, await harness.Log.CompactUpToAsync(50_000));
-        Assert.Equal(CompactionOutcome.Behind, await harness.Log.CompactUpToAsync(500_000));
-        Assert.Equal(CompactionOutcome.CaughtUp, await harness.Log.CompactUpToAsync(500_000));
+        Assert.Equal(CompactionOutcome.TooLarge, await harness.Log.Maintenance.CompactAsync(50_000));
+        Assert.Equal(CompactionOutcome.Behind, await harness.Log.Maintenance.CompactAsync(500_000));
+        Assert.Equal(CompactionOutcome.CaughtUp, await harness.Log.Maintenance.CompactAsync(500_000));
     }
 
     [Fact]
@@ -123,14 +123,14 @@ public sealed class CompactionStepTests
     {
         await using LogHarness harness = await LogHarness.StartAsync(configs: [.. Compacted, ("min.compaction.lag.ms", "86400000")]);
         await WriteAsync(harness, 200, _ => "key");
-        await harness.Log.CompactAsync();
-        Assert.Equal((200, null), ((await harness.ReadAllAsync()).Count, harness.Log.History.CutMs));
+        await harness.Log.Maintenance.CompactAsync();
+        Assert.Equal((200, null), ((await harness.ReadAllAsync()).Count, harness.Log.Maintenance.History.CutMs));
 
-        harness.Log.History.BytesMax = 50_000;
-        await harness.Log.CompactAsync();
+        harness.Log.Maintenance.History.BytesMax = 50_000;
+        await harness.Log.Maintenance.CompactAsync();
 
-        Assert.InRange((await harness.Log.MeasureAsync()).SizeBytes, 50_000, 72_000);
-        Assert.Equal(harness.NowMs, harness.Log.History.CutMs);
+        Assert.InRange((await harness.Log.Lookups.MeasureAsync()).SizeBytes, 50_000, 72_000);
+        Assert.Equal(harness.NowMs, harness.Log.Maintenance.History.CutMs);
     }
 
     private static async Task WriteAsync(LogHarness harness, int count, Func<int, string> keyOf, int valueBytes = 1_000)
@@ -139,6 +139,6 @@ public sealed class CompactionStepTests
         {
             await harness.AppendAsync(harness.Record(new string('v', valueBytes), keyOf(i)));
         }
-        await harness.Log.RollAsync();
+        await harness.Log.Maintenance.RollAsync();
     }
 }

@@ -31,9 +31,9 @@ public sealed class ConcurrencyTests
         Task[] others =
         [
             .. Enumerable.Range(0, 3).Select(_ => ReadUntilAsync(harness, done.Token)),
-            RepeatUntilAsync(() => harness.Log.MaintainAsync(), done.Token),
-            RepeatUntilAsync(() => harness.Log.CloseIfIdleAsync(TimeSpan.Zero), done.Token),
-            RepeatUntilAsync(async () => Assert.Empty((await harness.Log.VerifyAsync()).Damage), done.Token),
+            RepeatUntilAsync(() => harness.Log.Maintenance.MaintainAsync(), done.Token),
+            RepeatUntilAsync(() => harness.Log.Files.CloseIfIdleAsync(TimeSpan.Zero), done.Token),
+            RepeatUntilAsync(async () => Assert.Empty((await harness.Log.Lookups.VerifyAsync()).Damage), done.Token),
         ];
 
         long[][] offsets = await Task.WhenAll(Enumerable.Range(0, Writers).Select(writer => WriteAsync(harness, writer)));

@@ -52,7 +52,7 @@ public sealed class DamagedReadTests
         await using LogHarness harness = await LogHarness.StartFollowerAsync(("cleanup.policy", "compact"));
         await FollowAsync(harness, (0, 20_000), (5, 10));
 
-        using RecordData data = (await harness.Log.ReadAsync(new Offset(1), 1_000, batchBytesMax: 1_000)).Data;
+        using RecordData data = (await harness.Log.Reads.ReadAsync(new Offset(1), 1_000, batchBytesMax: 1_000)).Data;
 
         Assert.True(BatchHeader.TryRead(data.Bytes.Span, out BatchHeader first));
         Assert.Equal(5, first.BaseOffset.Value);
@@ -80,9 +80,9 @@ public sealed class DamagedReadTests
             byte[] batch = [.. TestRecord.Batch(harness.Record(new string('v', sizeBytes), "key")).Bytes.Span];
             BinaryPrimitives.WriteInt64BigEndian(batch, offset);
             BinaryPrimitives.WriteInt32BigEndian(batch.AsSpan(BatchLayout.LeaderEpochAt), 1);
-            await harness.Log.FollowAsync(new() { Batches = batch, MustFlush = true });
+            await harness.Log.Follower.FollowAsync(new() { Batches = batch, MustFlush = true });
         }
-        harness.Log.CommitLimit = harness.Log.EndOffset;
+        harness.Log.Replication.CommitLimit = harness.Log.EndOffset;
     }
 
     private static async Task<LogHarness> StartAsync(string policy)
@@ -99,7 +99,7 @@ public sealed class DamagedReadTests
     {
         for (Offset from = Offset.Zero; from < harness.Log.EndOffset; from += 1)
         {
-            FetchReply reply = await harness.Log.ReadAsync(from, maxBytes);
+            FetchReply reply = await harness.Log.Reads.ReadAsync(from, maxBytes);
             using RecordData data = reply.Data;
             bool isRight = BatchHeader.TryRead(data.Bytes.Span, out BatchHeader first)
                 ? first.BaseOffset <= from && from < first.NextOffset

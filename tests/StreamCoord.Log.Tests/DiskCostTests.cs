@@ -21,9 +21,9 @@ public sealed class DiskCostTests
     public async Task Reopening_IsOneListingOneOpenAndOneRead()
     {
         await using LogHarness harness = await StartAsync();
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
 
-        Assert.Equal(3, await CountCallsAsync(harness, harness.Log.RecoverAsync));
+        Assert.Equal(3, await CountCallsAsync(harness, harness.Log.Files.RecoverAsync));
     }
 
     [Fact]
@@ -32,7 +32,7 @@ public sealed class DiskCostTests
         await using LogHarness harness = await StartAsync();
         harness.Io.Reads.Dispose();
 
-        Assert.Equal(0, await CountCallsAsync(harness, () => harness.Log.ReadAsync(harness.Log.EndOffset, 1_000)));
+        Assert.Equal(0, await CountCallsAsync(harness, () => harness.Log.Reads.ReadAsync(harness.Log.EndOffset, 1_000)));
     }
 
     [Fact]
@@ -45,7 +45,7 @@ public sealed class DiskCostTests
         }
         harness.Io.Reads.Dispose();
 
-        using RecordData data = (await harness.Log.ReadAsync(new Offset(10), 300_000, IsolationLevel.ReadCommitted)).Data;
+        using RecordData data = (await harness.Log.Reads.ReadAsync(new Offset(10), 300_000, IsolationLevel.ReadCommitted)).Data;
 
         Assert.InRange(data.Bytes.Length, 290_000, 300_000);
     }
@@ -57,7 +57,7 @@ public sealed class DiskCostTests
         await Task.WhenAll(Enumerable.Range(0, 1_000).Select(_ => harness.AppendAsync(harness.Record(new string('v', 5_000)))));
         (int calls, long bytes) = (harness.Simulated.CallCount, harness.Simulated.ReadBytes);
 
-        using RecordData data = harness.Log.TryLocate(new Offset(300), 1_000_000, IsolationLevel.ReadCommitted)!.Data;
+        using RecordData data = harness.Log.Reads.TryLocate(new Offset(300), 1_000_000, IsolationLevel.ReadCommitted)!.Data;
 
         Assert.InRange(data.Bytes.Length, 990_000, 1_000_000);
         Assert.InRange(harness.Simulated.CallCount - calls, 1, 8);
@@ -71,12 +71,12 @@ public sealed class DiskCostTests
     {
         await using LogHarness harness = await StartAsync();
         await Task.WhenAll(Enumerable.Range(0, 100).Select(_ => harness.AppendAsync(harness.Record(new string('v', 5_000)))));
-        await harness.Log.CloseAsync();
-        await harness.Log.RecoverAsync();
-        Assert.Null(harness.Log.TryLocate(new Offset(10), 300_000, default));
+        await harness.Log.Files.CloseAsync();
+        await harness.Log.Files.RecoverAsync();
+        Assert.Null(harness.Log.Reads.TryLocate(new Offset(10), 300_000, default));
         long before = harness.Simulated.ReadBytes;
 
-        using RecordData data = (await harness.Log.FetchAsync(new Offset(10), 300_000, default, int.MaxValue, mode)).Data;
+        using RecordData data = (await harness.Log.Reads.ReadAsync(new Offset(10), 300_000, default, int.MaxValue, mode)).Data;
         // This may be a disk thread, for which the harness waits at its end.
         await Task.Yield();
 
@@ -90,8 +90,8 @@ public sealed class DiskCostTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         await TransactionTests.MarkAsync(harness, producerId: 7, epoch: 0, isCommit: false);
-        await harness.Log.CloseAsync();
-        Assert.Equal((1, false), (harness.Manager.CountProducers(), harness.Log.IsOpen));
+        await harness.Log.Files.CloseAsync();
+        Assert.Equal((1, false), (harness.Manager.CountProducers(), harness.Log.Files.IsOpen));
 
         harness.Time.Advance(TimeSpan.FromMilliseconds(harness.Options.ProducerIdExpirationMs));
 
@@ -102,19 +102,19 @@ public sealed class DiskCostTests
     public async Task Maintenance_LeavesAnIdleLogClosed_UntilRetentionIsDue()
     {
         await using LogHarness harness = await StartAsync();
-        await harness.Log.CloseAsync();
-        await harness.Log.MaintainAsync();
+        await harness.Log.Files.CloseAsync();
+        await harness.Log.Maintenance.MaintainAsync();
 
-        Assert.Equal(0, await CountCallsAsync(harness, harness.Log.MaintainAsync));
+        Assert.Equal(0, await CountCallsAsync(harness, harness.Log.Maintenance.MaintainAsync));
 
         harness.Time.Advance(TimeSpan.FromSeconds(61));
-        await harness.Log.MaintainAsync();
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Equal(1, harness.Log.StartOffset.Value);
         Assert.Single(harness.Simulated.Find(".deleted"));
 
         harness.Time.Advance(TimeSpan.FromSeconds(61));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Empty(harness.Simulated.Find(".deleted"));
     }
 
@@ -127,12 +127,15 @@ public sealed class DiskCostTests
         foreach (PartitionLog log in Enumerable.Range(1, 100).Select(harness.LogOf))
         {
             harness.Time.Advance(TimeSpan.FromMilliseconds(1));
-            await log.BeginEpochAsync(new LeaderEpoch(1));
-            Assert.Equal(ErrorCode.None, (await log.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.All)).Error);
+            await log.Replication.BeginEpochAsync(new LeaderEpoch(1));
+            Assert.Equal(
+                ErrorCode.None,
+                (await log.Appends.AppendAsync(TestRecord.Batch(harness.Record("value")), RequiredAcks.All)).Error
+            );
             Assert.InRange(harness.Simulated.OpenFiles, 1, 21);
         }
 
-        Assert.Equal((false, true), (harness.Log.IsOpen, harness.LogOf(90).IsOpen));
+        Assert.Equal((false, true), (harness.Log.Files.IsOpen, harness.LogOf(90).Files.IsOpen));
         Assert.Single(await harness.ReadAllAsync());
     }
 
@@ -142,15 +145,15 @@ public sealed class DiskCostTests
         await using LogHarness harness = await StartAsync();
 
         bool isOpen = await harness.Io.Appends.RunAsync(() =>
-            harness.Log.KeepOpen(() =>
+            harness.Log.Files.KeepOpen(() =>
             {
-                harness.Log.CloseUnlessBusy();
-                return harness.Log.IsOpen;
+                harness.Log.Files.CloseUnlessBusy();
+                return harness.Log.Files.IsOpen;
             })
         );
 
         Assert.True(isOpen);
-        Assert.True(await harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
+        Assert.True(await harness.Log.Files.CloseIfIdleAsync(TimeSpan.Zero));
     }
 
     private static async Task<LogHarness> StartAsync()

@@ -68,7 +68,7 @@ public sealed class FirstGapTests
             builder.Append(harness.NowMs, NullableBytes.Null, "a"u8);
             using RecordData batch = builder.Build();
             var request = new AppendRequest(batch, RequiredAcks.All) { Sender = "a Kafka client" };
-            errors.Add((await harness.Log.AppendInEpochAsync(request, harness.Log.Epoch)).Error);
+            errors.Add((await harness.Log.Appends.AppendInEpochAsync(request, harness.Log.Epoch)).Error);
         }
         return errors;
     }

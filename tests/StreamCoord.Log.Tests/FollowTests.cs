@@ -56,11 +56,11 @@ public sealed class FollowTests
         foreach (byte[] batches in wrong)
         {
             await Assert.ThrowsAsync<InvalidDataException>(() =>
-                follower.Log.FollowAsync(new FollowedChange { Batches = batches, MustFlush = true })
+                follower.Log.Follower.FollowAsync(new FollowedChange { Batches = batches, MustFlush = true })
             );
         }
         await Assert.ThrowsAsync<InvalidDataException>(() =>
-            follower.Log.FollowAsync(
+            follower.Log.Follower.FollowAsync(
                 new FollowedChange
                 {
                     BeginAt = new Offset(3),
@@ -72,7 +72,7 @@ public sealed class FollowTests
         Assert.Equal((Offset.Zero, new Offset(6)), (follower.Log.StartOffset, follower.Log.EndOffset));
 
         // Truncated batches are ignored.
-        await follower.Log.FollowAsync(new FollowedChange { CutTo = new Offset(3), Batches = Batch(3, 4, 3) });
+        await follower.Log.Follower.FollowAsync(new FollowedChange { CutTo = new Offset(3), Batches = Batch(3, 4, 3) });
         Assert.Equal([Mark(0, 3, 2), Mark(3, 4, 3)], (await follower.ReadBatchesAsync(Offset.Zero)).Select(batch => batch.Mark));
     }
 
@@ -94,8 +94,8 @@ public sealed class FollowTests
 
         Assert.Equal(batches, ReplicaBatch.Join(await follower.ReadBatchesAsync(Offset.Zero)));
         Assert.Equal((Offset.Zero, new Offset(99)), (follower.Log.StartOffset, follower.Log.EndOffset));
-        Assert.Empty((await follower.Log.VerifyAsync()).Damage);
-        Assert.NotEqual(1, (await follower.Log.MeasureAsync()).SegmentCount);
+        Assert.Empty((await follower.Log.Lookups.VerifyAsync()).Damage);
+        Assert.NotEqual(1, (await follower.Log.Lookups.MeasureAsync()).SegmentCount);
     }
 
     [Fact]
@@ -103,7 +103,7 @@ public sealed class FollowTests
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
         await FollowAsync(follower, [.. Batch(0, 3, 1), .. Batch(3, 6, 2), .. Batch(6, 8, 2)]);
-        await follower.Log.FollowAsync(
+        await follower.Log.Follower.FollowAsync(
             new FollowedChange
             {
                 CutTo = new Offset(3),
@@ -128,7 +128,7 @@ public sealed class FollowTests
         follower.Simulated.FlipBit(follower.Simulated.Find("00000.log").Single(), first.Length + 7, 4);
 
         await Assert.ThrowsAsync<IOException>(() =>
-            follower.Log.FollowAsync(new FollowedChange { CutTo = new Offset(6), Batches = Batch(6, 8, 2) })
+            follower.Log.Follower.FollowAsync(new FollowedChange { CutTo = new Offset(6), Batches = Batch(6, 8, 2) })
         );
 
         Assert.Equal(3, follower.Log.EndOffset.Value);
@@ -150,11 +150,11 @@ public sealed class FollowTests
         var change = new FollowedChange { PlannedFor = follower.Log.EndOffset, Batches = Batch(6, 8, 1) };
         if (isOpenedByAReader)
         {
-            (await follower.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Data.Dispose();
+            (await follower.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1_000)).Data.Dispose();
             Assert.Equal(3, follower.Log.EndOffset.Value);
         }
 
-        await Assert.ThrowsAsync<IOException>(() => follower.Log.FollowAsync(change));
+        await Assert.ThrowsAsync<IOException>(() => follower.Log.Follower.FollowAsync(change));
 
         Assert.Equal(3, follower.Log.EndOffset.Value);
         await FollowAsync(follower, [.. Batch(3, 6, 1), .. Batch(6, 8, 1)]);
@@ -166,7 +166,7 @@ public sealed class FollowTests
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
         await FollowAsync(follower, [.. Batch(0, 3, 1), .. Batch(3, 6, 1)]);
-        await follower.Log.FollowAsync(new FollowedChange { BeginAt = new Offset(10) });
+        await follower.Log.Follower.FollowAsync(new FollowedChange { BeginAt = new Offset(10) });
         foreach (bool isAnotherProcess in new[] { false, true })
         {
             if (isAnotherProcess)
@@ -197,10 +197,10 @@ public sealed class FollowTests
         await FollowAsync(follower, [.. Batch(0, 3, 1), .. Batch(3, 6, 1), .. Batch(8, 9, 1)]);
         foreach (int beginAt in new[] { 3, 5, 7, 4 })
         {
-            await follower.Log.FollowAsync(new FollowedChange { BeginAt = new Offset(beginAt) });
+            await follower.Log.Follower.FollowAsync(new FollowedChange { BeginAt = new Offset(beginAt) });
             Assert.Equal((Math.Max(beginAt, beginAt == 4 ? 7 : 0), 9), (follower.Log.StartOffset.Value, follower.Log.EndOffset.Value));
         }
-        await follower.Log.FollowAsync(new FollowedChange { BeginAt = new Offset(9) });
+        await follower.Log.Follower.FollowAsync(new FollowedChange { BeginAt = new Offset(9) });
         Assert.Equal((9, 9), (follower.Log.StartOffset.Value, follower.Log.EndOffset.Value));
     }
 
@@ -209,7 +209,7 @@ public sealed class FollowTests
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
         await FollowAsync(follower, [.. Batch(0, 3, 1), .. Batch(3, 10, 1), .. Batch(10, 16, 1)]);
-        await follower.Log.FollowAsync(
+        await follower.Log.Follower.FollowAsync(
             new FollowedChange
             {
                 BeginAt = new Offset(10),
@@ -227,12 +227,12 @@ public sealed class FollowTests
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
         await FollowAsync(follower, [.. Batch(0, 3, 1), .. Batch(3, 6, 3)]);
-        await follower.Log.FollowAsync(new FollowedChange { BeginAt = new Offset(6) });
+        await follower.Log.Follower.FollowAsync(new FollowedChange { BeginAt = new Offset(6) });
 
         await FollowAsync(follower, Batch(6, 9, 2));
         await follower.CrashAsync(new Random(TestSeed.Next()));
 
-        Assert.Null(follower.Log.DamagedFrom);
+        Assert.Null(follower.Log.Health.DamagedFrom);
         Assert.Equal(new LeaderEpoch(2), follower.Log.EpochBefore(new Offset(9)));
         Assert.Equal([Mark(6, 9, 2)], (await follower.ReadBatchesAsync(new Offset(6))).Select(batch => batch.Mark));
     }
@@ -260,18 +260,18 @@ public sealed class FollowTests
     public async Task Lead_AfterFollowing_AndFollowAfterLeading()
     {
         await using LogHarness harness = await LogHarness.StartFollowerAsync();
-        harness.Log.CommitLimit = new Offset(long.MaxValue);
+        harness.Log.Replication.CommitLimit = new Offset(long.MaxValue);
         await FollowAsync(harness, Batch(0, 3, 4));
-        Assert.Equal(new LeaderEpoch(4), await harness.Log.RecoverAsync());
-        await harness.Log.BeginEpochAsync(new LeaderEpoch(5));
+        Assert.Equal(new LeaderEpoch(4), await harness.Log.Files.RecoverAsync());
+        await harness.Log.Replication.BeginEpochAsync(new LeaderEpoch(5));
         Assert.Equal((new LeaderEpoch(5), new LeaderEpoch(4)), (harness.Log.LastEpoch, harness.Log.EpochBefore(new Offset(3))));
         Assert.Equal(3, (await harness.AppendAsync(harness.Record("led"))).BaseOffset.Value);
-        harness.Log.CommitLimit = Offset.Zero;
+        harness.Log.Replication.CommitLimit = Offset.Zero;
         Task<AppendReply> waiting = harness.AppendAsync(harness.Record("not committed"));
         await Poll.UntilAsync(() => harness.Log.FlushedOffset.Value >= 5);
         Assert.False(waiting.IsCompleted);
 
-        await harness.Log.FollowAsync(new FollowedChange { CutTo = new Offset(4), Batches = Batch(4, 6, 7) });
+        await harness.Log.Follower.FollowAsync(new FollowedChange { CutTo = new Offset(4), Batches = Batch(4, 6, 7) });
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await waiting).Error);
         Assert.True(harness.Log.NeedsEpoch);
         Assert.Equal(
@@ -286,7 +286,7 @@ public sealed class FollowTests
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
         await FollowAsync(follower, [.. Batch(0, 3, 2), .. Batch(3, 6, 5)], mustFlush: false);
-        Assert.True(await follower.Log.CloseIfIdleAsync(TimeSpan.Zero));
+        Assert.True(await follower.Log.Files.CloseIfIdleAsync(TimeSpan.Zero));
         Assert.Equal((new LeaderEpoch(5), new Offset(6)), (follower.Log.LastEpoch, follower.Log.FlushedOffset));
         Assert.Equal(
             (new LeaderEpoch(2), new LeaderEpoch(5)),
@@ -296,7 +296,7 @@ public sealed class FollowTests
             (new Offset(3), new Offset(6)),
             (follower.Log.EndOfEpoch(new LeaderEpoch(4)), follower.Log.EndOfEpoch(new LeaderEpoch(5)))
         );
-        Assert.False(follower.Log.IsOpen);
+        Assert.False(follower.Log.Files.IsOpen);
     }
 
     [Fact]
@@ -304,12 +304,12 @@ public sealed class FollowTests
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
         await FollowAsync(follower, [.. Batch(0, 3, 2), .. Batch(3, 6, 5)]);
-        follower.Log.CommitLimit = new Offset(3);
-        await follower.Log.RaiseStartOffsetAsync(new Offset(2));
+        follower.Log.Replication.CommitLimit = new Offset(3);
+        await follower.Log.Maintenance.RaiseStartOffsetAsync(new Offset(2));
         Assert.Equal(2, follower.Log.StartOffset.Value);
-        await follower.Log.RaiseStartOffsetAsync(new Offset(1));
+        await follower.Log.Maintenance.RaiseStartOffsetAsync(new Offset(1));
         Assert.Equal(2, follower.Log.StartOffset.Value);
-        await follower.Log.RaiseStartOffsetAsync(new Offset(6));
+        await follower.Log.Maintenance.RaiseStartOffsetAsync(new Offset(6));
         Assert.Equal(3, follower.Log.StartOffset.Value);
         await follower.CrashAsync(new Random(1));
         Assert.Equal(3, follower.Log.StartOffset.Value);
@@ -330,13 +330,13 @@ public sealed class FollowTests
             follower,
             [.. Keyed(5, 1, new TestRecord("deleted", null, nowMs)), .. Keyed(9, 1, new TestRecord("other", "a", nowMs))]
         );
-        follower.Log.CommitLimit = new Offset(10);
+        follower.Log.Replication.CommitLimit = new Offset(10);
         for (int round = 0; round < 4; round++)
         {
-            await follower.Log.RollAsync();
-            await follower.Log.MaintainAsync();
+            await follower.Log.Maintenance.RollAsync();
+            await follower.Log.Maintenance.MaintainAsync();
             await FollowAsync(follower, Keyed(10 + round, 1, new TestRecord("other", $"{round}", nowMs)));
-            follower.Log.CommitLimit = new Offset(11 + round);
+            follower.Log.Replication.CommitLimit = new Offset(11 + round);
             follower.Time.Advance(TimeSpan.FromMinutes(1));
         }
         Assert.DoesNotContain(await follower.ReadAllAsync(), pair => pair.Record.Key == "deleted");
@@ -346,17 +346,17 @@ public sealed class FollowTests
     public async Task ReplicaRead_ShowsWhatIsNotCommitted_AndWhereItMayNotBegin()
     {
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
-        Assert.Empty((await follower.Log.ReadForReplicaAsync(Offset.Zero, 1000)).Batches);
+        Assert.Empty((await follower.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1000)).Batches);
         await FollowAsync(follower, [.. Batch(0, 3, 2), .. Batch(3, 6, 5), .. Batch(9, 12, 5)], mustFlush: false);
-        Assert.Equal((0, 0), (follower.Log.HighWatermark.Value, (await follower.Log.ReadAsync(Offset.Zero, 1000)).Data.Bytes.Length));
+        Assert.Equal((0, 0), (follower.Log.HighWatermark.Value, (await follower.Log.Reads.ReadAsync(Offset.Zero, 1000)).Data.Bytes.Length));
 
-        ReplicaRead one = await follower.Log.ReadForReplicaAsync(new Offset(4), 1);
+        ReplicaRead one = await follower.Log.Reads.ReadForReplicaAsync(new Offset(4), 1);
         Assert.Equal([Mark(3, 6, 5)], one.Batches);
         Assert.Equal(Batch(3, 6, 5), one.Data.Bytes.ToArray());
-        Assert.Equal([Mark(9, 12, 5)], (await follower.Log.ReadForReplicaAsync(new Offset(7), 1000)).Batches);
-        Assert.Empty((await follower.Log.ReadForReplicaAsync(new Offset(12), 1000)).Batches);
-        await follower.Log.FollowAsync(new FollowedChange { BeginAt = new Offset(3) });
-        Assert.Equal(ErrorCode.OffsetOutOfRange, (await follower.Log.ReadForReplicaAsync(Offset.Zero, 1000)).Error);
+        Assert.Equal([Mark(9, 12, 5)], (await follower.Log.Reads.ReadForReplicaAsync(new Offset(7), 1000)).Batches);
+        Assert.Empty((await follower.Log.Reads.ReadForReplicaAsync(new Offset(12), 1000)).Batches);
+        await follower.Log.Follower.FollowAsync(new FollowedChange { BeginAt = new Offset(3) });
+        Assert.Equal(ErrorCode.OffsetOutOfRange, (await follower.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1000)).Error);
     }
 
     [Fact]
@@ -366,7 +366,7 @@ public sealed class FollowTests
         await harness.AppendAsync(harness.Record("a"));
         using var held = new ManualResetEventSlim();
         Task holding = harness.Io.Reads.RunAsync(held.Wait);
-        Task<ReplicaRead> read = harness.Log.ReadForReplicaAsync(Offset.Zero, 1000);
+        Task<ReplicaRead> read = harness.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1000);
         Assert.True(read.IsCompletedSuccessfully);
         held.Set();
         await holding;
@@ -385,9 +385,9 @@ public sealed class FollowTests
         follower.Simulated.Overwrite(path, content);
         await follower.RestartAsync();
 
-        ReplicaRead read = await follower.Log.ReadForReplicaAsync(Offset.Zero, 1000);
+        ReplicaRead read = await follower.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1000);
         Assert.Equal((ErrorCode.CorruptMessage, new Offset(3)), (read.Error, read.Damage!.To));
-        Assert.Equal([Mark(3, 6, 5)], (await follower.Log.ReadForReplicaAsync(new Offset(3), 1000)).Batches);
+        Assert.Equal([Mark(3, 6, 5)], (await follower.Log.Reads.ReadForReplicaAsync(new Offset(3), 1000)).Batches);
     }
 
     // A crash at any point during truncation leaves a log without holes.
@@ -404,7 +404,7 @@ public sealed class FollowTests
             follower.Simulated.ChangesLeft = changes;
             try
             {
-                await follower.Log.FollowAsync(new FollowedChange { CutTo = new Offset(6) });
+                await follower.Log.Follower.FollowAsync(new FollowedChange { CutTo = new Offset(6) });
             }
             catch (IOException)
             {
@@ -424,8 +424,8 @@ public sealed class FollowTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         await harness.AppendAsync(harness.Record("a"), harness.Record("b"));
-        await harness.Log.DeleteRecordsAsync(new Offset(1));
-        await harness.Log.CloseAsync();
+        await harness.Log.Maintenance.DeleteRecordsAsync(new Offset(1));
+        await harness.Log.Files.CloseAsync();
         string path = Assert.Single(harness.Simulated.Find(LogState.FileName));
         byte[] content = harness.Simulated.Read(path);
         byte[] old = [.. content[..28], .. content[36..]];
@@ -434,12 +434,12 @@ public sealed class FollowTests
         harness.Simulated.Overwrite(path, old);
         await harness.OpenAsync();
         Assert.Equal((1, 2), (harness.Log.StartOffset.Value, harness.Log.EndOffset.Value));
-        await harness.Log.RollAsync();
+        await harness.Log.Maintenance.RollAsync();
         Assert.Equal(2, harness.Simulated.Read(path)[5]);
     }
 
     private static Task FollowAsync(LogHarness follower, byte[] batches, bool mustFlush = true) =>
-        follower.Log.FollowAsync(new FollowedChange { Batches = batches, MustFlush = mustFlush });
+        follower.Log.Follower.FollowAsync(new FollowedChange { Batches = batches, MustFlush = mustFlush });
 
     private static BatchMark Mark(long baseOffset, long nextOffset, int epoch) =>
         new(new Offset(baseOffset), new Offset(nextOffset), new LeaderEpoch(epoch));

@@ -18,7 +18,7 @@ public sealed class LargeBatchTests
 
         Assert.Equal(ErrorCode.None, (await AppendAsync(harness, recordCount: 70)).Error);
         await harness.AppendAsync(harness.Record(new string('v', 99_000), "rolls the segment"));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
 
         Assert.Equal(["key", "rolls the segment"], (await harness.ReadAllAsync()).Select(pair => pair.Record.Key));
     }
@@ -55,6 +55,6 @@ public sealed class LargeBatchTests
             builder.Append(0, "key"u8, value);
         }
         using RecordData batch = builder.Build();
-        return await harness.Log.AppendAsync(batch, RequiredAcks.All);
+        return await harness.Log.Appends.AppendAsync(batch, RequiredAcks.All);
     }
 }

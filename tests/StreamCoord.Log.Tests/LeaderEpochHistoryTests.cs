@@ -86,18 +86,18 @@ public sealed class LeaderEpochHistoryTests
         await using LogHarness harness = await LogHarness.StartAsync();
         LeaderEpoch first = harness.Log.Epoch;
         await harness.AppendAsync(harness.Record("a"), harness.Record("b"));
-        Assert.Equal(new EpochStart(first, new Offset(2)), await harness.Log.FindEpochEndAsync(first));
+        Assert.Equal(new EpochStart(first, new Offset(2)), await harness.Log.Lookups.FindEpochEndAsync(first));
 
         await harness.RestartAsync();
         LeaderEpoch second = harness.Log.Epoch;
-        Assert.Equal(new EpochStart(second, new Offset(2)), await harness.Log.FindEpochEndAsync(second));
+        Assert.Equal(new EpochStart(second, new Offset(2)), await harness.Log.Lookups.FindEpochEndAsync(second));
         await harness.AppendAsync(harness.Record("c"));
-        Assert.Equal(new EpochStart(first, new Offset(2)), await harness.Log.FindEpochEndAsync(first));
-        Assert.Equal(new EpochStart(second, new Offset(3)), await harness.Log.FindEpochEndAsync(second));
+        Assert.Equal(new EpochStart(first, new Offset(2)), await harness.Log.Lookups.FindEpochEndAsync(first));
+        Assert.Equal(new EpochStart(second, new Offset(3)), await harness.Log.Lookups.FindEpochEndAsync(second));
 
-        await harness.Log.DeleteRecordsAsync(Offset.None);
-        Assert.Equal(new EpochStart(first, new Offset(3)), await harness.Log.FindEpochEndAsync(first));
-        Assert.Equal(new EpochStart(LeaderEpoch.Unknown, Offset.None), await harness.Log.FindEpochEndAsync(second.Next()));
+        await harness.Log.Maintenance.DeleteRecordsAsync(Offset.None);
+        Assert.Equal(new EpochStart(first, new Offset(3)), await harness.Log.Lookups.FindEpochEndAsync(first));
+        Assert.Equal(new EpochStart(LeaderEpoch.Unknown, Offset.None), await harness.Log.Lookups.FindEpochEndAsync(second.Next()));
     }
 
     [Fact]

@@ -25,19 +25,19 @@ public sealed class LocateTests
             configs: [("segment.bytes", "1000000"), ("index.interval.bytes", indexInterval)]
         );
         const int Committed = 1_700;
-        harness.Log.CommitLimit = new Offset(Committed);
+        harness.Log.Replication.CommitLimit = new Offset(Committed);
         TestRecord[] written =
         [
             .. Enumerable.Range(0, 1_800).Select(_ => harness.Record(new string('v', random.Next(1 << random.Next(15))))),
         ];
-        await Task.WhenAll(written.Chunk(2).Select(pair => harness.Log.AppendAsync(TestRecord.Batch(pair), RequiredAcks.Leader)));
-        await harness.Log.RollAsync();
+        await Task.WhenAll(written.Chunk(2).Select(pair => harness.Log.Appends.AppendAsync(TestRecord.Batch(pair), RequiredAcks.Leader)));
+        await harness.Log.Maintenance.RollAsync();
 
         int located = 0;
         for (int i = 0; i < 100; i++)
         {
             (int from, int maxBytes) = (random.Next(written.Length), random.Next(100_000, 400_000));
-            using RecordData? data = harness.Log.TryLocate(new Offset(from), maxBytes, IsolationLevel.ReadUncommitted)?.Data;
+            using RecordData? data = harness.Log.Reads.TryLocate(new Offset(from), maxBytes, IsolationLevel.ReadUncommitted)?.Data;
             if (data is not null)
             {
                 List<(long Offset, TestRecord Record)> read = TestRecord.Decode(await ReadAsync(data));
@@ -50,7 +50,7 @@ public sealed class LocateTests
         }
 
         Assert.InRange(located, 30, 100);
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         Assert.Equal(0, harness.Simulated.OpenFiles);
     }
 
@@ -69,8 +69,8 @@ public sealed class LocateTests
             {
                 "restart" => harness.RestartAsync(),
                 "eviction" => EvictAsync(harness),
-                "maintenance" => harness.Log.MaintainAsync(),
-                _ => harness.Log.VerifyAsync(),
+                "maintenance" => harness.Log.Maintenance.MaintainAsync(),
+                _ => harness.Log.Lookups.VerifyAsync(),
             }
         );
 
@@ -85,7 +85,7 @@ public sealed class LocateTests
     public async Task ASend_ChecksThePageCacheAgain_OnlyAfterADelay(int delayMs, bool isEvictionNoticed)
     {
         await using LogHarness harness = await StartAsync();
-        using RecordData data = harness.Log.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadUncommitted)!.Data;
+        using RecordData data = harness.Log.Reads.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadUncommitted)!.Data;
         Assert.True(MemoryMarshal.TryGetMemoryManager<byte, FileRecords>(data.Bytes, out FileRecords? records));
         using var socket = new SafeSocketHandle();
         harness.Time.Advance(TimeSpan.FromMilliseconds(delayMs));
@@ -104,11 +104,11 @@ public sealed class LocateTests
         Overwrite(harness, ".log", 150_000, "damage"u8);
         await EvictAsync(harness);
 
-        using RecordData before = (await harness.Log.ReadAsync(Offset.Zero, MaxBytes)).Data;
+        using RecordData before = (await harness.Log.Reads.ReadAsync(Offset.Zero, MaxBytes)).Data;
 
         Assert.Single(TestRecord.Decode(before.Bytes));
         Assert.False(CanLocate(harness));
-        Assert.Equal(ErrorCode.CorruptMessage, (await harness.Log.ReadAsync(new Offset(1), MaxBytes)).Error);
+        Assert.Equal(ErrorCode.CorruptMessage, (await harness.Log.Reads.ReadAsync(new Offset(1), MaxBytes)).Error);
     }
 
     [Theory]
@@ -119,7 +119,7 @@ public sealed class LocateTests
         await using LogHarness harness = await StartAsync();
         Overwrite(harness, ".index", 12, [positionByte, positionByte]);
 
-        Assert.Null(harness.Log.TryLocate(new Offset(1), MaxBytes, IsolationLevel.ReadUncommitted));
+        Assert.Null(harness.Log.Reads.TryLocate(new Offset(1), MaxBytes, IsolationLevel.ReadUncommitted));
         Assert.Equal(2, (await harness.ReadAllAsync(1, MaxBytes)).Count);
     }
 
@@ -134,11 +134,15 @@ public sealed class LocateTests
             BaseSequence = 0,
             IsTransactional = true,
         };
-        await harness.Log.AppendAsync(TestRecord.Batch(builder, harness.Record("aborted")), RequiredAcks.All, isFromCoordinator: true);
+        await harness.Log.Appends.AppendAsync(
+            TestRecord.Batch(builder, harness.Record("aborted")),
+            RequiredAcks.All,
+            isFromCoordinator: true
+        );
 
-        using RecordData stable = harness.Log.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadCommitted)!.Data;
-        await harness.Log.AppendMarkerAsync(new ProducerMarker(7, 0, IsCommit: false, CoordinatorEpoch: 1));
-        FetchReply ended = harness.Log.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadCommitted)!;
+        using RecordData stable = harness.Log.Reads.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadCommitted)!.Data;
+        await harness.Log.Appends.AppendMarkerAsync(new ProducerMarker(7, 0, IsCommit: false, CoordinatorEpoch: 1));
+        FetchReply ended = harness.Log.Reads.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadCommitted)!;
         ended.Data.Dispose();
 
         Assert.Equal(3, TestRecord.Decode(await ReadAsync(stable)).Count);
@@ -149,12 +153,12 @@ public sealed class LocateTests
     public async Task LocatedBatches_SurviveAClose_ButNotATruncation()
     {
         await using LogHarness harness = await StartAsync();
-        using RecordData data = harness.Log.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadUncommitted)!.Data;
+        using RecordData data = harness.Log.Reads.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadUncommitted)!.Data;
 
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         Assert.Equal(3, TestRecord.Decode(await ReadAsync(data)).Count);
 
-        await harness.Log.TruncateAsync(new Offset(2));
+        await harness.Log.Replication.TruncateAsync(new Offset(2));
         await harness.LeadAsync();
         await harness.AppendAsync(harness.Record(new string('w', 100_000)));
         await Assert.ThrowsAsync<IOException>(() => ReadAsync(data));
@@ -174,7 +178,7 @@ public sealed class LocateTests
     private static async Task EvictAsync(LogHarness harness)
     {
         harness.Simulated.IsCached = false;
-        (await harness.Log.ReadAsync(Offset.Zero, 1)).Data.Dispose();
+        (await harness.Log.Reads.ReadAsync(Offset.Zero, 1)).Data.Dispose();
         harness.Simulated.IsCached = true;
     }
 
@@ -186,7 +190,7 @@ public sealed class LocateTests
 
     private static bool CanLocate(LogHarness harness)
     {
-        using RecordData? data = harness.Log.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadUncommitted)?.Data;
+        using RecordData? data = harness.Log.Reads.TryLocate(Offset.Zero, MaxBytes, IsolationLevel.ReadUncommitted)?.Data;
         return data is not null;
     }
 

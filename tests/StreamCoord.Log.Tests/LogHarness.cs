@@ -125,22 +125,22 @@ internal sealed class LogHarness : IAsyncDisposable
         };
         _managers.Add(manager);
         Log = manager.Get(Topic, 0, Config);
-        Log.CommitLimit = CommitLimit ?? Log.CommitLimit;
-        Log.IsOnlyReplica = IsOnlyReplica;
+        Log.Replication.CommitLimit = CommitLimit ?? Log.Replication.CommitLimit;
+        Log.Settings.IsOnlyReplica = IsOnlyReplica;
         if (Leads)
         {
             await LeadAsync();
             return;
         }
-        await Log.RecoverAsync();
+        await Log.Files.RecoverAsync();
     }
 
     /// <summary>Claims a newer epoch, as the grain does.</summary>
     public async Task LeadAsync()
     {
-        LeaderEpoch newest = await Log.RecoverAsync();
+        LeaderEpoch newest = await Log.Files.RecoverAsync();
         _epoch = Math.Max(_epoch, newest.Value) + 1;
-        await Log.BeginEpochAsync(new LeaderEpoch(_epoch));
+        await Log.Replication.BeginEpochAsync(new LeaderEpoch(_epoch));
     }
 
     /// <summary>Simulates a power failure and reopens the log from the surviving data.</summary>
@@ -156,7 +156,7 @@ internal sealed class LogHarness : IAsyncDisposable
         List<ReplicaBatch> batches = [];
         while (from < Log.EndOffset)
         {
-            ReplicaRead read = await Log.ReadForReplicaAsync(from, maxBytes);
+            ReplicaRead read = await Log.Reads.ReadForReplicaAsync(from, maxBytes);
             Assert.True(read.Error == ErrorCode.None, $"{read.Error} {read.Damage}");
             if (read.Batches.Count == 0)
             {
@@ -183,7 +183,7 @@ internal sealed class LogHarness : IAsyncDisposable
     }
 
     public Task<AppendReply> AppendAsync(params IEnumerable<TestRecord> records) =>
-        Log.AppendAsync(TestRecord.Batch(records), RequiredAcks.All);
+        Log.Appends.AppendAsync(TestRecord.Batch(records), RequiredAcks.All);
 
     public TestRecord Record(string? value, string? key = null) => new(key, value, NowMs);
 
@@ -194,7 +194,7 @@ internal sealed class LogHarness : IAsyncDisposable
         Offset at = from < 0 ? Log.StartOffset : new Offset(from);
         while (at < Log.HighWatermark)
         {
-            FetchReply reply = await Log.ReadAsync(at, maxBytes);
+            FetchReply reply = await Log.Reads.ReadAsync(at, maxBytes);
             Assert.True(reply.Error == ErrorCode.None, reply.Message);
             if (reply.Data.Bytes.IsEmpty)
             {

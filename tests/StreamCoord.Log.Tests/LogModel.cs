@@ -90,7 +90,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
     private async Task AppendAsync(RequiredAcks acks)
     {
         TestRecord[] records = RandomRecords();
-        AppendReply reply = await harness.Log.AppendAsync(TestRecord.Batch(records), acks);
+        AppendReply reply = await harness.Log.Appends.AppendAsync(TestRecord.Batch(records), acks);
         Trace($"append {records.Length} acks {acks} -> {reply.BaseOffset}");
         Assert.True(reply.Error == ErrorCode.None, reply.Message);
         Note(records, reply, acks);
@@ -99,7 +99,10 @@ internal sealed class LogModel(LogHarness harness, Random random)
     private async Task AppendManyAsync()
     {
         TestRecord[][] requests = [.. Enumerable.Range(0, random.Next(2, 8)).Select(_ => RandomRecords())];
-        Task<AppendReply>[] replies = [.. requests.Select(records => harness.Log.AppendAsync(TestRecord.Batch(records), RequiredAcks.All))];
+        Task<AppendReply>[] replies =
+        [
+            .. requests.Select(records => harness.Log.Appends.AppendAsync(TestRecord.Batch(records), RequiredAcks.All)),
+        ];
         Trace($"append {requests.Length} requests");
         for (int i = 0; i < requests.Length; i++)
         {
@@ -130,7 +133,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
         // Compaction relies on the log never being truncated below the high watermark.
         long floor = Math.Max(harness.Log.StartOffset.Value, harness.Config.Compacts ? _compactedTo : 0);
         long target = random.NextInt64(Math.Min(floor, _end), _end + 1);
-        await harness.Log.TruncateAsync(new Offset(target));
+        await harness.Log.Replication.TruncateAsync(new Offset(target));
         await harness.LeadAsync();
         long end = harness.Log.EndOffset.Value;
         Trace($"truncate to {target} -> {end}");
@@ -143,7 +146,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
     {
         long before = random.NextInt64(harness.Log.StartOffset.Value, harness.Log.HighWatermark.Value + 1);
         Trace($"delete records before {before}");
-        DeleteRecordsReply reply = await harness.Log.DeleteRecordsAsync(new Offset(before));
+        DeleteRecordsReply reply = await harness.Log.Maintenance.DeleteRecordsAsync(new Offset(before));
         Assert.Equal(ErrorCode.None, reply.Error);
         Assert.Equal(before, reply.LogStartOffset.Value);
         ForgetBelow(before);
@@ -153,7 +156,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
     {
         harness.Time.Advance(TimeSpan.FromSeconds(random.Next(1, 90)));
         long startBefore = harness.Log.StartOffset.Value;
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         long start = harness.Log.StartOffset.Value;
         Trace($"maintain, start {startBefore} -> {start}");
         if (harness.Config is { Deletes: true, Compacts: false })
@@ -175,7 +178,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
     {
         Trace("close idle");
         // The writer may still be finishing the append that it just acknowledged.
-        await Poll.UntilAsync(async () => await harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
+        await Poll.UntilAsync(async () => await harness.Log.Files.CloseIfIdleAsync(TimeSpan.Zero));
         Assert.Equal(0, harness.Simulated.OpenFiles);
         _durableEnd = _end;
     }
@@ -184,7 +187,7 @@ internal sealed class LogModel(LogHarness harness, Random random)
     {
         SimulatedDisk disk = harness.Simulated;
         disk.CapacityBytes = disk.UsedBytes + random.Next(40);
-        AppendReply reply = await harness.Log.AppendAsync(TestRecord.Batch(RandomRecords()), RequiredAcks.All);
+        AppendReply reply = await harness.Log.Appends.AppendAsync(TestRecord.Batch(RandomRecords()), RequiredAcks.All);
         Trace($"full disk -> {reply.Error}");
         Assert.Equal(ErrorCode.KafkaStorageError, reply.Error);
         Assert.Contains("full", reply.Message, StringComparison.Ordinal);
@@ -198,13 +201,13 @@ internal sealed class LogModel(LogHarness harness, Random random)
     private async Task FailFlushAsync()
     {
         harness.Simulated.FlushFailures = 1;
-        AppendReply reply = await harness.Log.AppendAsync(TestRecord.Batch(RandomRecords()), RequiredAcks.All);
+        AppendReply reply = await harness.Log.Appends.AppendAsync(TestRecord.Batch(RandomRecords()), RequiredAcks.All);
         Trace($"failing flush -> {reply.Error}");
         if (reply.Error == ErrorCode.None)
         {
             // This append did not wait for a flush, so the injected failure is still pending.
             harness.Simulated.FlushFailures = 0;
-            await harness.Log.TruncateAsync(new Offset(_end));
+            await harness.Log.Replication.TruncateAsync(new Offset(_end));
             Assert.InRange(harness.Log.EndOffset.Value, _durableEnd, _end);
             CutModel(harness.Log.EndOffset.Value);
             await harness.LeadAsync();

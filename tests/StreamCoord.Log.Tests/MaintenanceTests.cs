@@ -18,16 +18,16 @@ public sealed class MaintenanceTests
         {
             await harness.AppendAsync(harness.Record(new string('v', 200)));
         }
-        await harness.Log.MaintainAsync();
-        (long sizeBytes, _) = await harness.Log.MeasureAsync();
+        await harness.Log.Maintenance.MaintainAsync();
+        (long sizeBytes, _) = await harness.Log.Lookups.MeasureAsync();
         Assert.InRange(sizeBytes, 1000, 1500);
         Assert.NotEqual(0, harness.Log.StartOffset.Value);
         Assert.NotEmpty(harness.Simulated.Find(SegmentFileName.DeletedSuffix));
 
         harness.Time.Advance(TimeSpan.FromMinutes(1));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Empty(harness.Simulated.Find(SegmentFileName.DeletedSuffix));
-        FetchReply reply = await harness.Log.ReadAsync(Offset.Zero, 1);
+        FetchReply reply = await harness.Log.Reads.ReadAsync(Offset.Zero, 1);
         Assert.Equal((ErrorCode.OffsetOutOfRange, harness.Log.StartOffset), (reply.Error, reply.LogStartOffset));
     }
 
@@ -36,11 +36,11 @@ public sealed class MaintenanceTests
     {
         await using LogHarness harness = await LogHarness.StartAsync(configs: ("retention.ms", "1000"));
         await harness.AppendAsync(harness.Record("old"));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Equal(0, harness.Log.StartOffset.Value);
 
         harness.Time.Advance(TimeSpan.FromMilliseconds(1001));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Equal((1L, 1L), (harness.Log.StartOffset.Value, harness.Log.EndOffset.Value));
         await harness.RestartAsync();
         Assert.Equal((1L, 1L), (harness.Log.StartOffset.Value, harness.Log.EndOffset.Value));
@@ -68,9 +68,9 @@ public sealed class MaintenanceTests
         {
             await harness.AppendAsync(harness.Record($"filler {i}", "filler"));
         }
-        (long before, _) = await harness.Log.MeasureAsync();
-        await harness.Log.MaintainAsync();
-        (long after, _) = await harness.Log.MeasureAsync();
+        (long before, _) = await harness.Log.Lookups.MeasureAsync();
+        await harness.Log.Maintenance.MaintainAsync();
+        (long after, _) = await harness.Log.Lookups.MeasureAsync();
         Assert.True(after < before / 3, $"{before} bytes became {after}");
 
         var newest = (await harness.ReadAllAsync())
@@ -87,11 +87,11 @@ public sealed class MaintenanceTests
         {
             await harness.AppendAsync(harness.Record($"filler {i}", "filler"));
         }
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.DoesNotContain(await harness.ReadAllAsync(), pair => pair.Record.Key == "key 0");
         await harness.CrashAsync(new Random(1));
         Assert.DoesNotContain(await harness.ReadAllAsync(), pair => pair.Record.Key == "key 0");
-        Assert.Empty((await harness.Log.VerifyAsync()).Damage);
+        Assert.Empty((await harness.Log.Lookups.VerifyAsync()).Damage);
     }
 
     [Fact]
@@ -102,21 +102,21 @@ public sealed class MaintenanceTests
         );
         await harness.AppendAsync(harness.Record("old", "a"));
         await harness.AppendAsync(harness.Record("new", "a"));
-        Assert.True(harness.Log.MayNeedCompaction);
-        await harness.Log.CompactAsync();
+        Assert.True(harness.Log.Maintenance.MayNeedCompaction);
+        await harness.Log.Maintenance.CompactAsync();
         Assert.Equal(2, (await harness.ReadAllAsync()).Count);
-        Assert.False(harness.Log.MayNeedCompaction);
+        Assert.False(harness.Log.Maintenance.MayNeedCompaction);
 
         harness.Time.Advance(TimeSpan.FromMilliseconds(101));
-        Assert.True(harness.Log.MayNeedCompaction);
-        await harness.Log.CompactAsync();
+        Assert.True(harness.Log.Maintenance.MayNeedCompaction);
+        await harness.Log.Maintenance.CompactAsync();
         Assert.Equal([1L], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
 
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.CompactAsync();
         harness.Time.Advance(TimeSpan.FromDays(1));
-        Assert.False(harness.Log.MayNeedCompaction);
+        Assert.False(harness.Log.Maintenance.MayNeedCompaction);
         await harness.AppendAsync(harness.Record("newer", "a"));
-        Assert.True(harness.Log.MayNeedCompaction);
+        Assert.True(harness.Log.Maintenance.MayNeedCompaction);
     }
 
     [Fact]
@@ -147,7 +147,7 @@ public sealed class MaintenanceTests
         }
         for (int pass = 0; pass < 10; pass++)
         {
-            await harness.Log.MaintainAsync();
+            await harness.Log.Maintenance.MaintainAsync();
         }
         var left = await harness.ReadAllAsync(maxBytes: 100_000);
         Assert.Equal(3000, left.Select(pair => pair.Record.Key).Distinct().Count());
@@ -168,11 +168,11 @@ public sealed class MaintenanceTests
         {
             await harness.AppendAsync(harness.Record(new string('v', 900_000), key));
         }
-        Segment replaced = harness.Log.EnsureOpen().Segments[0];
+        Segment replaced = harness.Log.Files.EnsureOpen().Segments[0];
         using ILogFile file = harness.Disk.OpenRead(replaced.LogPath);
         Assert.True(!hasReader || replaced.TryAcquire());
 
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
 
         Assert.Equal(hasReader ? replaced.SizeBytes : LargeFiles.StepBytes, file.LengthBytes);
         await harness.CrashAsync(new Random(1));
@@ -194,11 +194,11 @@ public sealed class MaintenanceTests
         harness.Pause.Extend(other, TimeSpan.FromSeconds(90));
         harness.Pause.End(other);
         harness.Time.Advance(TimeSpan.FromSeconds(59));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Equal([0L, 1, 2, 3, 4], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
 
         harness.Time.Advance(TimeSpan.FromSeconds(1));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Equal([1L, 2, 3, 4], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
     }
 
@@ -214,10 +214,10 @@ public sealed class MaintenanceTests
             await harness.AppendAsync(harness.Record(new string('v', 50), key));
         }
         Assert.Equal(2, harness.Simulated.Find(SegmentFileName.LogSuffix).Count);
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Equal([1L, 2, 3, 4], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
 
-        await harness.Log.TruncateAsync(new Offset(3));
+        await harness.Log.Replication.TruncateAsync(new Offset(3));
         Assert.Equal(3, harness.Log.EndOffset.Value);
         Assert.Equal([1L, 2], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
         await harness.OpenAsync();
@@ -235,17 +235,17 @@ public sealed class MaintenanceTests
         {
             await harness.AppendAsync(harness.Record($"value {i}", "key"));
         }
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         string path = harness.Simulated.Find(SegmentFileName.LogSuffix)[0];
         byte[] content = harness.Simulated.Read(path);
         content[70] ^= 1;
         harness.Simulated.Overwrite(path, content);
 
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Equal(content, harness.Simulated.Read(path));
-        DamagedRange damage = Assert.Single((await harness.Log.VerifyAsync()).Damage);
+        DamagedRange damage = Assert.Single((await harness.Log.Lookups.VerifyAsync()).Damage);
         Assert.Equal((0L, 1L, 0L), (damage.From.Value, damage.To.Value, damage.PositionBytes));
-        FetchReply reply = await harness.Log.ReadAsync(Offset.Zero, 1000);
+        FetchReply reply = await harness.Log.Reads.ReadAsync(Offset.Zero, 1000);
         Assert.Equal((ErrorCode.CorruptMessage, 1L), (reply.Error, reply.SkipTo.Value));
         Assert.Contains("value 1", (await harness.ReadAllAsync(1)).Select(pair => pair.Record.Value));
     }
@@ -269,10 +269,10 @@ public sealed class MaintenanceTests
             await harness.AppendAsync(harness.Record($"value {i}"));
         }
         await harness.ReadAllAsync();
-        Assert.False(await harness.Log.CloseIfIdleAsync(TimeSpan.FromSeconds(1)));
+        Assert.False(await harness.Log.Files.CloseIfIdleAsync(TimeSpan.FromSeconds(1)));
         harness.Time.Advance(TimeSpan.FromSeconds(2));
-        await Poll.UntilAsync(async () => await harness.Log.CloseIfIdleAsync(TimeSpan.FromSeconds(1)));
-        Assert.False(harness.Log.IsOpen);
+        await Poll.UntilAsync(async () => await harness.Log.Files.CloseIfIdleAsync(TimeSpan.FromSeconds(1)));
+        Assert.False(harness.Log.Files.IsOpen);
         Assert.Equal(0, harness.Simulated.OpenFiles);
         Assert.Equal(10, (await harness.AppendAsync(harness.Record("again"))).BaseOffset.Value);
         Assert.Equal(11, (await harness.ReadAllAsync()).Count);
@@ -289,10 +289,16 @@ public sealed class MaintenanceTests
             await harness.AppendAsync(harness.Record("a"));
             await harness.AppendAsync(harness.Record("b"));
             await (i % 2 == 0 ? harness.RestartAsync() : harness.CrashAsync(new Random(i)));
-            Assert.Equal(expected, (await harness.Log.ReadEpochsAsync()).Select(entry => (entry.Epoch.Value, entry.StartOffset.Value)));
+            Assert.Equal(
+                expected,
+                (await harness.Log.Lookups.ReadEpochsAsync()).Select(entry => (entry.Epoch.Value, entry.StartOffset.Value))
+            );
         }
-        await harness.Log.TruncateAsync(new Offset(5));
-        Assert.Equal(expected.Take(3), (await harness.Log.ReadEpochsAsync()).Select(entry => (entry.Epoch.Value, entry.StartOffset.Value)));
+        await harness.Log.Replication.TruncateAsync(new Offset(5));
+        Assert.Equal(
+            expected.Take(3),
+            (await harness.Log.Lookups.ReadEpochsAsync()).Select(entry => (entry.Epoch.Value, entry.StartOffset.Value))
+        );
     }
 
     [Fact]
@@ -304,9 +310,9 @@ public sealed class MaintenanceTests
         await harness.AppendAsync(harness.Record("b"));
 
         harness.Simulated.ChangesLeft = 0;
-        Assert.Equal(ErrorCode.KafkaStorageError, (await harness.Log.DeleteRecordsAsync(new Offset(1))).Error);
+        Assert.Equal(ErrorCode.KafkaStorageError, (await harness.Log.Maintenance.DeleteRecordsAsync(new Offset(1))).Error);
 
-        Assert.Equal([0L, 1], (await harness.Log.ReadEpochsAsync()).Select(entry => entry.StartOffset.Value));
+        Assert.Equal([0L, 1], (await harness.Log.Lookups.ReadEpochsAsync()).Select(entry => entry.StartOffset.Value));
     }
 
     [Fact]
@@ -320,8 +326,8 @@ public sealed class MaintenanceTests
         harness.Simulated.Overwrite(index, harness.Simulated.Read(index)[..^1]);
 
         harness.Simulated.ChangesLeft = 0;
-        await harness.Log.MaintainAsync();
-        await harness.Log.CloseAsync();
+        await harness.Log.Maintenance.MaintainAsync();
+        await harness.Log.Files.CloseAsync();
 
         Assert.Equal(0, harness.Simulated.OpenFiles);
     }
@@ -345,14 +351,14 @@ public sealed class MaintenanceTests
             }
         };
 
-        Task compacting = harness.Log.CompactAsync();
+        Task compacting = harness.Log.Maintenance.CompactAsync();
         await paused.Task;
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         closed.Set();
         await compacting;
 
         Assert.Equal(3, (await harness.ReadAllAsync()).Count);
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         Assert.Equal(0, harness.Simulated.OpenFiles);
     }
 
@@ -370,19 +376,19 @@ public sealed class MaintenanceTests
             await harness.AppendAsync(records);
         }
         int start = random.Next(timestamps.Count);
-        await harness.Log.DeleteRecordsAsync(new Offset(start));
+        await harness.Log.Maintenance.DeleteRecordsAsync(new Offset(start));
         for (long time = 990; time < 1110; time++)
         {
             int expected = timestamps.FindIndex(start, timestamp => timestamp >= time);
-            OffsetReply reply = await harness.Log.FindOffsetAsync(time);
+            OffsetReply reply = await harness.Log.Lookups.FindOffsetAsync(time);
             Assert.True(reply.Offset.Value == expected, $"{where}, time {time}: {reply.Offset}, not {expected}");
             Assert.Equal(expected < 0 ? -1 : timestamps[expected], reply.TimestampMs);
         }
-        Assert.Equal(start, (await harness.Log.FindOffsetAsync(OffsetTimestamps.Earliest)).Offset.Value);
-        Assert.Equal(timestamps.Count, (await harness.Log.FindOffsetAsync(OffsetTimestamps.Latest)).Offset.Value);
+        Assert.Equal(start, (await harness.Log.Lookups.FindOffsetAsync(OffsetTimestamps.Earliest)).Offset.Value);
+        Assert.Equal(timestamps.Count, (await harness.Log.Lookups.FindOffsetAsync(OffsetTimestamps.Latest)).Offset.Value);
         long newest = timestamps.Skip(start).Max();
-        long found = (await harness.Log.FindOffsetAsync(OffsetTimestamps.MaxTimestamp)).Offset.Value;
+        long found = (await harness.Log.Lookups.FindOffsetAsync(OffsetTimestamps.MaxTimestamp)).Offset.Value;
         Assert.True(found == timestamps.FindIndex(start, timestamp => timestamp == newest), $"{where}: the newest is not at {found}");
-        Assert.Equal(ErrorCode.UnsupportedVersion, (await harness.Log.FindOffsetAsync(-9)).Error);
+        Assert.Equal(ErrorCode.UnsupportedVersion, (await harness.Log.Lookups.FindOffsetAsync(-9)).Error);
     }
 }

@@ -32,16 +32,18 @@ public sealed class MirroredAppendTests
                 new RecordBatchBuilder { BaseOffset = offset, LeaderEpoch = new(random.Next(99)) },
                 leader.Record($"{i}")
             );
-            Assert.Null((await leader.Log.AppendMirroredAsync(batch.Bytes, leader.Log.EndOffset, leader.Log.Epoch)).Message);
+            Assert.Null((await leader.Log.Appends.AppendMirroredAsync(batch.Bytes, leader.Log.EndOffset, leader.Log.Epoch)).Message);
             await (random.Next(15) == 0 ? leader.CrashAsync(random) : Task.CompletedTask);
         }
         await using LogHarness follower = await LogHarness.StartFollowerAsync();
-        await follower.Log.FollowAsync(new() { Batches = ReplicaBatch.Join(await leader.ReadBatchesAsync(Offset.Zero)), MustFlush = true });
-        follower.Log.CommitLimit = leader.Log.EndOffset;
+        await follower.Log.Follower.FollowAsync(
+            new() { Batches = ReplicaBatch.Join(await leader.ReadBatchesAsync(Offset.Zero)), MustFlush = true }
+        );
+        follower.Log.Replication.CommitLimit = leader.Log.EndOffset;
 
         Assert.Equal(expected, await leader.ReadAllAsync());
         Assert.Equal(expected, await follower.ReadAllAsync());
-        Assert.Equal(expected[0].Item1, (await leader.Log.FindOffsetAsync(leader.NowMs)).Offset.Value);
+        Assert.Equal(expected[0].Item1, (await leader.Log.Lookups.FindOffsetAsync(leader.NowMs)).Offset.Value);
     }
 
     [Theory]
@@ -54,8 +56,8 @@ public sealed class MirroredAppendTests
         TestRecord record = mirror.Record("a");
         byte[] batch = Records.Tests.Framings.Unreadable[framing].Apply(TestRecord.Batch(new RecordBatchBuilder(), record).Bytes.ToArray());
 
-        AppendReply refused = await plain.Log.AppendAsync(new RecordData(batch), RequiredAcks.All);
-        AppendReply copied = await mirror.Log.AppendMirroredAsync(batch, Offset.Zero, mirror.Log.Epoch);
+        AppendReply refused = await plain.Log.Appends.AppendAsync(new RecordData(batch), RequiredAcks.All);
+        AppendReply copied = await mirror.Log.Appends.AppendMirroredAsync(batch, Offset.Zero, mirror.Log.Epoch);
 
         Assert.Equal((ErrorCode.InvalidRecord, ErrorCode.None), (refused.Error, copied.Error));
         Assert.Equal([(0L, record)], await mirror.ReadAllAsync());
@@ -72,7 +74,7 @@ public sealed class MirroredAppendTests
         await using LogHarness harness = await LogHarness.StartAsync(configs: (TopicConfigs.Mirror, mirror));
         RecordData batch = TestRecord.Batch(new RecordBatchBuilder { BaseOffset = new(offset) }, harness.Record("a"));
 
-        Assert.Equal(error, (await harness.Log.AppendMirroredAsync(batch.Bytes, new(end), harness.Log.Epoch)).Error);
+        Assert.Equal(error, (await harness.Log.Appends.AppendMirroredAsync(batch.Bytes, new(end), harness.Log.Epoch)).Error);
         Assert.Equal(Offset.Zero, harness.Log.EndOffset);
     }
 
@@ -97,10 +99,10 @@ public sealed class MirroredAppendTests
         );
         MirrorBatches.WriteProducerReset(new(7), harness.NowMs, batches);
 
-        await harness.Log.AppendMirroredAsync(batches.WrittenMemory, Offset.Zero, harness.Log.Epoch);
+        await harness.Log.Appends.AppendMirroredAsync(batches.WrittenMemory, Offset.Zero, harness.Log.Epoch);
         await harness.CrashAsync(new Random(TestSeed.Next()));
 
-        Assert.Empty(await harness.Log.ReadProducersAsync());
+        Assert.Empty(await harness.Log.Lookups.ReadProducersAsync());
         Assert.Equal(8, harness.Log.LastStableOffset.Value);
     }
 }

@@ -26,7 +26,7 @@ public sealed class OpenSegmentTests
 
         Assert.All(read, records => Assert.Equal(300, records.Count));
         Assert.InRange(Math.Max(mostFiles, disk.OpenFiles), 1, FilesMax + 10);
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         // A group of segments is open as a whole.
         Assert.InRange(mostFiles, 1, FilesMax + 70);
         Assert.Equal(300, (await harness.ReadAllAsync()).Count);
@@ -46,7 +46,7 @@ public sealed class OpenSegmentTests
             return harness.Simulated.OpenFiles <= 2;
         });
 
-        Assert.True(harness.Log.IsOpen);
+        Assert.True(harness.Log.Files.IsOpen);
         Assert.Equal(harness.Log.EndOffset.Value, (await harness.ReadAllAsync()).Count);
     }
 
@@ -55,7 +55,7 @@ public sealed class OpenSegmentTests
         for (int i = 0; i < count; i++)
         {
             await harness.AppendAsync(harness.Record("value", $"k{i}"));
-            await harness.Log.RollAsync();
+            await harness.Log.Maintenance.RollAsync();
         }
     }
 }

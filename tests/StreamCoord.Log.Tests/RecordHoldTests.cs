@@ -14,14 +14,14 @@ public sealed class RecordHoldTests
     public async Task Retention_WaitsForTheLastReader_UpToItsLimit()
     {
         await using LogHarness harness = await StartAsync(("retention.ms", "1000"));
-        long segmentBytes = harness.Log.KnownSizeBytes!.Value / 10;
+        long segmentBytes = harness.Log.Files.KnownSizeBytes!.Value / 10;
         harness.Time.Advance(TimeSpan.FromSeconds(2));
 
         Assert.Equal(3, await MaintainAsync(harness, new(new(6), Unlimited), new(new(3), Unlimited)));
-        Assert.Equal(7 * segmentBytes, harness.Log.HeldSizeBytes);
+        Assert.Equal(7 * segmentBytes, harness.Log.Maintenance.HeldSizeBytes);
         Assert.Equal(6, await MaintainAsync(harness, new(new(6), Unlimited), new(new(3), 2 * segmentBytes)));
         Assert.Equal(8, await MaintainAsync(harness, new RecordHold(new(3), 2 * segmentBytes)));
-        Assert.Equal((10, 0), (await MaintainAsync(harness), harness.Log.HeldSizeBytes));
+        Assert.Equal((10, 0), (await MaintainAsync(harness), harness.Log.Maintenance.HeldSizeBytes));
     }
 
     [Theory]
@@ -34,17 +34,17 @@ public sealed class RecordHoldTests
             ("retention.ms", "1000"),
             ("min.cleanable.dirty.ratio", "0")
         );
-        long segmentBytes = harness.Log.KnownSizeBytes!.Value / 10;
+        long segmentBytes = harness.Log.Files.KnownSizeBytes!.Value / 10;
         var refusal = new HoldRefusal("reader", "It is full.");
         harness.Time.Advance(TimeSpan.FromSeconds(2));
 
         await MaintainAsync(harness, new RecordHold(new(3), 3 * segmentBytes) { Refusal = refusal });
-        Assert.Same(refusal, harness.Log.Refusal);
+        Assert.Same(refusal, harness.Log.Maintenance.Refusal);
         Assert.Equal(7, (await harness.ReadAllAsync()).Count(each => each.Offset >= 3));
 
         // What another reader holds does not count.
         await MaintainAsync(harness, new(new(3), Unlimited), new(new(8), 3 * segmentBytes) { Refusal = refusal });
-        Assert.Null(harness.Log.Refusal);
+        Assert.Null(harness.Log.Maintenance.Refusal);
     }
 
     [Fact]
@@ -58,11 +58,11 @@ public sealed class RecordHoldTests
         node.Holds = [new(new(40), 1) { Refusal = refusal }];
         await node.SettleAsync();
         Assert.InRange(node.Log.StartOffset.Value, 35, 40);
-        Assert.Same(refusal, node.Log.Refusal);
+        Assert.Same(refusal, node.Log.Maintenance.Refusal);
 
         node.Holds = [];
         await node.SettleAsync();
-        Assert.Null(node.Log.Refusal);
+        Assert.Null(node.Log.Maintenance.Refusal);
     }
 
     [Fact]
@@ -121,12 +121,12 @@ public sealed class RecordHoldTests
         await node.SettleAsync();
         Assert.InRange(node.Log.StartOffset.Value, 35, 40);
         Assert.Equal(100, node.Log.LocalStartOffset.Value);
-        node.Holds = [new(new(40), node.Log.HeldSizeBytes / 2)];
+        node.Holds = [new(new(40), node.Log.Maintenance.HeldSizeBytes / 2)];
         await node.SettleAsync();
         Assert.InRange(node.Log.StartOffset.Value, 60, 70);
         node.Holds = [];
         await node.SettleAsync();
-        Assert.Equal((100, 0), (node.Log.StartOffset.Value, node.Log.HeldSizeBytes));
+        Assert.Equal((100, 0), (node.Log.StartOffset.Value, node.Log.Maintenance.HeldSizeBytes));
     }
 
     [Fact]
@@ -154,7 +154,7 @@ public sealed class RecordHoldTests
     private static async Task<long> MaintainAsync(LogHarness harness, params RecordHold[] holds)
     {
         harness.Holds = holds;
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         return harness.Log.StartOffset.Value;
     }
 

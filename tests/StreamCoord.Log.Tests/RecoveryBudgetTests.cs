@@ -17,11 +17,11 @@ public sealed class RecoveryBudgetTests
         const int Partitions = 10;
         await using LogHarness harness = await LogHarness.StartAsync(options: Budget(BudgetBytes));
         PartitionLog[] logs = [.. Enumerable.Range(1, Partitions).Select(harness.LogOf)];
-        await Task.WhenAll(logs.Select(log => log.BeginEpochAsync(new LeaderEpoch(1))));
+        await Task.WhenAll(logs.Select(log => log.Replication.BeginEpochAsync(new LeaderEpoch(1))));
         for (int i = 0; i < 200; i++)
         {
             await Task.WhenAll(
-                logs.Select(log => log.AppendAsync(TestRecord.Batch(harness.Record(new string('v', 1_000))), RequiredAcks.All))
+                logs.Select(log => log.Appends.AppendAsync(TestRecord.Batch(harness.Record(new string('v', 1_000))), RequiredAcks.All))
             );
         }
         await harness.Manager.Recovery.Saving;
@@ -35,7 +35,7 @@ public sealed class RecoveryBudgetTests
         long readBefore = harness.Simulated.ReadBytes;
         for (int partition = 1; partition <= Partitions; partition++)
         {
-            await harness.LogOf(partition).RecoverAsync();
+            await harness.LogOf(partition).Files.RecoverAsync();
             Assert.Equal(200, harness.LogOf(partition).EndOffset.Value);
         }
         Assert.InRange(harness.Simulated.ReadBytes - readBefore, tails.Sum(), 2 * BudgetBytes);
@@ -58,14 +58,14 @@ public sealed class RecoveryBudgetTests
             }
         };
         PartitionLog[] logs = [harness.Log, harness.LogOf(1), harness.LogOf(2)];
-        await Task.WhenAll(logs[1..].Select(log => log.BeginEpochAsync(new LeaderEpoch(1))));
+        await Task.WhenAll(logs[1..].Select(log => log.Replication.BeginEpochAsync(new LeaderEpoch(1))));
 
         // The failing log exceeds the budget first, and stays the largest, so every round begins with it.
         foreach (PartitionLog log in logs)
         {
             for (int i = 0; i < 20; i++)
             {
-                await log.AppendAsync(TestRecord.Batch(harness.Record(new string('v', BudgetBytes / 10))), RequiredAcks.All);
+                await log.Appends.AppendAsync(TestRecord.Batch(harness.Record(new string('v', BudgetBytes / 10))), RequiredAcks.All);
                 await harness.Manager.Recovery.Saving;
             }
         }
@@ -96,7 +96,7 @@ public sealed class RecoveryBudgetTests
 
             string where = $"seed {seed}, killed after {changes} changes";
             PartitionLog log = harness.Log;
-            Assert.True(log.EndOffset >= flushed && log.DamagedFrom is null, where);
+            Assert.True(log.EndOffset >= flushed && log.Health.DamagedFrom is null, where);
             List<string?> committed = [.. (await CommittedScan.ReadAsync(log, 1_000)).Select(each => each.Record.Value)];
             Assert.True(committed.Count >= flushed.Value / 4 && committed.TrueForAll(value => value == "committed"), where);
             foreach (
@@ -136,7 +136,7 @@ public sealed class RecoveryBudgetTests
         suffixes.SelectMany(disk.Find).ToList().ForEach(disk.Delete);
         await using LogHarness restored = await LogHarness.StartAsync(disk, options: Budget(rolls ? BudgetBytes : 200));
 
-        await (rolls ? restored.Log.RollAsync() : restored.Manager.Recovery.Saving);
+        await (rolls ? restored.Log.Maintenance.RollAsync() : restored.Manager.Recovery.Saving);
         await restored.RestartAsync();
 
         Assert.Equal(0, restored.Manager.Recovery.TotalBytes);
@@ -151,7 +151,7 @@ public sealed class RecoveryBudgetTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         await harness.AppendAsync(harness.Record("value"));
-        Assert.Equal((await harness.Log.MeasureAsync()).SizeBytes, harness.Manager.Recovery.TotalBytes);
+        Assert.Equal((await harness.Log.Lookups.MeasureAsync()).SizeBytes, harness.Manager.Recovery.TotalBytes);
 
         await harness.Manager.RemoveAsync(LogHarness.Topic, 0);
 

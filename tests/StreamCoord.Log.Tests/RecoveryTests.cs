@@ -15,12 +15,12 @@ public sealed class RecoveryTests
         await using LogHarness harness = await LogHarness.StartAsync();
         await harness.AppendAsync(harness.Record("a"));
         LeaderEpoch written = harness.Log.EpochBefore(new Offset(1));
-        await Poll.UntilAsync(() => harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
+        await Poll.UntilAsync(() => harness.Log.Files.CloseIfIdleAsync(TimeSpan.Zero));
         harness.Simulated.FlipBit(harness.Simulated.Find(".log")[0], EpochEnd - 1, bit: 7);
 
         await harness.AppendAsync(harness.Record("b"));
 
-        Assert.Equal((written, Offset.Zero), (harness.Log.EpochBefore(new Offset(1)), harness.Log.DamagedFrom));
+        Assert.Equal((written, Offset.Zero), (harness.Log.EpochBefore(new Offset(1)), harness.Log.Health.DamagedFrom));
     }
 
     [Fact]
@@ -64,7 +64,7 @@ public sealed class RecoveryTests
         await harness.OpenAsync();
 
         Assert.Equal(isTorn ? 1 : 2, harness.Log.EndOffset.Value);
-        Assert.Equal(isTorn ? null : new Offset(1), harness.Log.DamagedFrom);
+        Assert.Equal(isTorn ? null : new Offset(1), harness.Log.Health.DamagedFrom);
     }
 
     [Fact]
@@ -103,13 +103,13 @@ public sealed class RecoveryTests
         harness.Simulated.Delete(paths[1]);
         await harness.OpenAsync();
 
-        Assert.Equal(missing, harness.Log.DamagedFrom);
-        FetchReply reply = await harness.Log.ReadAsync(missing, 1_000);
+        Assert.Equal(missing, harness.Log.Health.DamagedFrom);
+        FetchReply reply = await harness.Log.Reads.ReadAsync(missing, 1_000);
         Assert.Equal((ErrorCode.CorruptMessage, next), (reply.Error, reply.SkipTo));
-        Assert.Equal(ErrorCode.None, (await harness.Log.ReadAsync(next, 1_000)).Error);
+        Assert.Equal(ErrorCode.None, (await harness.Log.Reads.ReadAsync(next, 1_000)).Error);
 
-        await harness.Log.TruncateAsync(missing);
-        Assert.Equal((null, missing), (harness.Log.DamagedFrom, harness.Log.EndOffset));
+        await harness.Log.Replication.TruncateAsync(missing);
+        Assert.Equal((null, missing), (harness.Log.Health.DamagedFrom, harness.Log.EndOffset));
     }
 
     [Theory, RunsIn(TestTier.Soak)]
@@ -123,7 +123,7 @@ public sealed class RecoveryTests
         {
             await harness.AppendAsync(harness.Record($"value {i}"));
         }
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         foreach (string path in harness.Simulated.Find(suffix))
         {
             byte[] whole = harness.Simulated.Read(path);
@@ -143,7 +143,7 @@ public sealed class RecoveryTests
             harness.Simulated.Delete(path);
             await harness.OpenAsync();
             Assert.Equal(12, (await harness.ReadAllAsync()).Count);
-            await harness.Log.CloseAsync();
+            await harness.Log.Files.CloseAsync();
             harness.Simulated.Overwrite(path, whole);
         }
     }
@@ -153,7 +153,7 @@ public sealed class RecoveryTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         await harness.AppendAsync(harness.Record("value"));
-        await harness.Log.DeleteRecordsAsync(new Offset(1));
+        await harness.Log.Maintenance.DeleteRecordsAsync(new Offset(1));
         string path = harness.Simulated.Find(LogState.FileName)[0];
         byte[] state = harness.Simulated.Read(path);
         state[5] = 9;
@@ -175,7 +175,7 @@ public sealed class RecoveryTests
         using var builder = new Records.RecordBatchBuilder();
         builder.Append(harness.NowMs, Records.NullableBytes.Null, inner.Bytes.ToArray());
         builder.Append(harness.NowMs, Records.NullableBytes.Null, new byte[100]);
-        await harness.Log.AppendAsync(new RecordData(builder.Build().Bytes.ToArray()), RequiredAcks.All);
+        await harness.Log.Appends.AppendAsync(new RecordData(builder.Build().Bytes.ToArray()), RequiredAcks.All);
 
         string path = harness.Simulated.Find(SegmentFileName.LogSuffix)[0];
         harness.Simulated.Overwrite(path, harness.Simulated.Read(path)[..^10]);
@@ -221,8 +221,8 @@ public sealed class RecoveryTests
                     $"{where}: {key} at {offset} is gone"
                 );
             }
-            Assert.Empty((await harness.Log.VerifyAsync()).Damage);
-            Assert.True(harness.Log.DamagedFrom is null, $"{where}: damaged from {harness.Log.DamagedFrom}");
+            Assert.Empty((await harness.Log.Lookups.VerifyAsync()).Damage);
+            Assert.True(harness.Log.Health.DamagedFrom is null, $"{where}: damaged from {harness.Log.Health.DamagedFrom}");
             Assert.Empty(harness.Simulated.Find(SegmentFileName.CleanedSuffix));
             AppendReply reply = await harness.AppendAsync(harness.Record("after", "key"));
             Assert.True(reply.Error == ErrorCode.None, $"{where}: {reply.Message}");
@@ -252,7 +252,7 @@ public sealed class RecoveryTests
             }
             if (i % 6 == 5)
             {
-                await harness.Log.MaintainAsync();
+                await harness.Log.Maintenance.MaintainAsync();
             }
         }
         return acknowledged;
@@ -267,7 +267,7 @@ public sealed class RecoveryTests
         {
             Assert.Equal(records - from, (await harness.ReadAllAsync(from)).Count);
         }
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
     }
 
     private static async Task CheckEveryFlipAsync(LogHarness harness, string suffix, int records)
@@ -293,7 +293,7 @@ public sealed class RecoveryTests
                 harness.Log.EndOffset.Value == records || IsInHeaderOfBatch(whole, i),
                 $"byte {i}: the log ends at {harness.Log.EndOffset}"
             );
-            VerifyReply verify = await harness.Log.VerifyAsync();
+            VerifyReply verify = await harness.Log.Lookups.VerifyAsync();
             Assert.Equal(lost.Count, verify.Damage.Sum(range => range.To - range.From) + records - harness.Log.EndOffset.Value);
         }
     }
@@ -329,7 +329,7 @@ public sealed class RecoveryTests
         {
             FetchReply reply =
                 offset < harness.Log.EndOffset.Value
-                    ? await harness.Log.ReadAsync(new Offset(offset), 1)
+                    ? await harness.Log.Reads.ReadAsync(new Offset(offset), 1)
                     : new(ErrorCode.OffsetOutOfRange, null, RecordData.Empty, Offset.None, Offset.None, Offset.None);
             if (reply.Error != ErrorCode.None)
             {

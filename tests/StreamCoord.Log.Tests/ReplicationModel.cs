@@ -90,7 +90,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
     {
         int count = random.Next(1, 4);
         Trace($"append {count}");
-        return SendAsync(() => leader.Log.AppendAsync(TestRecord.Batch(RandomRecords(count)), RequiredAcks.All), count);
+        return SendAsync(() => leader.Log.Appends.AppendAsync(TestRecord.Batch(RandomRecords(count)), RequiredAcks.All), count);
     }
 
     private Task AppendInTransactionAsync()
@@ -129,7 +129,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
     private async Task PushAsync(int maxBytes, bool mustFlush)
     {
         FollowedChange change = await PlanAsync(maxBytes, mustFlush);
-        await follower.Log.FollowAsync(change);
+        await follower.Log.Follower.FollowAsync(change);
         NotePushed(change);
     }
 
@@ -138,7 +138,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         Offset start = leader.Log.StartOffset;
         bool isReset = _matched < start;
         Offset from = isReset ? start : _matched;
-        ReplicaRead read = await leader.Log.ReadForReplicaAsync(from, maxBytes);
+        ReplicaRead read = await leader.Log.Reads.ReadForReplicaAsync(from, maxBytes);
         Assert.Equal(ErrorCode.None, read.Error);
         Assert.True(read.Data.Bytes.Length <= maxBytes || read.Batches.Count == 1);
         Assert.Equal(from < leader.Log.EndOffset, read.Batches.Count > 0);
@@ -175,8 +175,8 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         _committed = Offset.Max(_committed, Offset.Min(_durable, _matched));
         Trace($"commit {_committed}");
         Offset before = follower.Log.HighWatermark;
-        leader.CommitLimit = leader.Log.CommitLimit = _committed;
-        follower.Log.CommitLimit = _committed;
+        leader.CommitLimit = leader.Log.Replication.CommitLimit = _committed;
+        follower.Log.Replication.CommitLimit = _committed;
         Assert.True(follower.Log.HighWatermark >= before);
         Assert.True(leader.Log.HighWatermark >= _committed);
         return Task.CompletedTask;
@@ -186,7 +186,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
     {
         Trace("maintain leader");
         leader.Time.Advance(TimeSpan.FromSeconds(random.Next(1, 90)));
-        await leader.Log.MaintainAsync();
+        await leader.Log.Maintenance.MaintainAsync();
     }
 
     private async Task RestartLeaderAsync()
@@ -200,7 +200,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
     private async Task EndTermAsync()
     {
         Trace("end term");
-        leader.Log.EndEpoch(ErrorCode.FencedLeaderEpoch, "deposed");
+        leader.Log.Replication.EndEpoch(ErrorCode.FencedLeaderEpoch, "deposed");
         await RefusedFromAsync(ErrorCode.FencedLeaderEpoch);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await leader.AppendAsync(RandomRecords(1))).Error);
         await leader.LeadAsync();
@@ -209,12 +209,12 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
     private async Task CutLeaderAsync()
     {
         var end = new Offset(random.NextInt64(leader.Log.HighWatermark.Value, leader.Log.EndOffset.Value + 1));
-        await leader.Log.TruncateAsync(end);
+        await leader.Log.Replication.TruncateAsync(end);
         Trace($"cut leader to {end} -> {leader.Log.EndOffset}");
         _matched = Offset.Min(_matched, leader.Log.EndOffset);
         _durable = Offset.Min(_durable, _matched);
         await leader.LeadAsync();
-        leader.Log.RefuseUncommitted(ErrorCode.NotEnoughReplicas, "given up");
+        leader.Log.Replication.RefuseUncommitted(ErrorCode.NotEnoughReplicas, "given up");
         Assert.All(await Task.WhenAll(_waiting), reply => Assert.True(reply.Error != ErrorCode.None || reply.LastOffset < _committed));
         _waiting.Clear();
         foreach (Producer producer in _producers)
@@ -235,8 +235,8 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         if (!compacts)
         {
             Trace($"delete records before {before}");
-            Assert.Equal(ErrorCode.None, (await leader.Log.DeleteRecordsAsync(before)).Error);
-            await follower.Log.RaiseStartOffsetAsync(before);
+            Assert.Equal(ErrorCode.None, (await leader.Log.Maintenance.DeleteRecordsAsync(before)).Error);
+            await follower.Log.Maintenance.RaiseStartOffsetAsync(before);
             Assert.True(follower.Log.StartOffset >= Offset.Min(before, follower.Log.HighWatermark));
         }
     }
@@ -248,7 +248,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         BatchPatch.SetBaseOffset(batch, follower.Log.EndOffset);
         BatchPatch.SetLeaderEpoch(batch, Max(follower.Log.LastEpoch, leader.Log.Epoch));
         Trace($"push of a deposed leader at {follower.Log.EndOffset}");
-        await follower.Log.FollowAsync(new FollowedChange { Batches = batch, MustFlush = random.Next(2) == 0 });
+        await follower.Log.Follower.FollowAsync(new FollowedChange { Batches = batch, MustFlush = random.Next(2) == 0 });
         Assert.Equal(EndOf(batch), follower.Log.EndOffset);
         await leader.LeadAsync();
     }
@@ -271,7 +271,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         Trace($"kill follower after {follower.Simulated.ChangesLeft} changes");
         try
         {
-            await follower.Log.FollowAsync(change);
+            await follower.Log.Follower.FollowAsync(change);
             NotePushed(change);
         }
         catch (IOException)
@@ -294,14 +294,14 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         }
         try
         {
-            await follower.Log.FollowAsync(change);
+            await follower.Log.Follower.FollowAsync(change);
             NotePushed(change);
         }
         catch (IOException exception)
         {
             Trace($"failed: {exception.Message}");
             (follower.Simulated.FlushFailures, follower.Simulated.CapacityBytes) = (0, long.MaxValue);
-            await follower.Log.RecoverAsync();
+            await follower.Log.Files.RecoverAsync();
             Trace($"ends at {follower.Log.EndOffset}");
             Assert.True(follower.Log.EndOffset >= Lowered(_durable, change));
             (_matched, _durable) = (
@@ -324,7 +324,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
     {
         (LeaderEpoch last, Offset flushed) = (follower.Log.LastEpoch, follower.Log.EndOffset);
         LeaderEpoch[] before = [.. EpochsOf(follower.Log, flushed)];
-        Assert.True(await follower.Log.CloseIfIdleAsync(TimeSpan.Zero));
+        Assert.True(await follower.Log.Files.CloseIfIdleAsync(TimeSpan.Zero));
         Trace("close follower");
         Assert.Equal((last, flushed), (follower.Log.LastEpoch, follower.Log.FlushedOffset));
         Assert.Equal(before, EpochsOf(follower.Log, flushed));
@@ -337,7 +337,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         {
             Trace("maintain follower");
             follower.Time.Advance(TimeSpan.FromSeconds(random.Next(1, 90)));
-            await follower.Log.MaintainAsync();
+            await follower.Log.Maintenance.MaintainAsync();
             _durable = Offset.Min(_matched, follower.Log.FlushedOffset);
         }
     }
@@ -366,7 +366,7 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         {
             Assert.True(offset <= start || leader.Log.EpochBefore(offset) == follower.Log.EpochBefore(offset), $"epoch before {offset}");
         }
-        Assert.Empty((await follower.Log.VerifyAsync()).Damage);
+        Assert.Empty((await follower.Log.Lookups.VerifyAsync()).Damage);
         await CompareProducersAsync(start);
     }
 
@@ -390,10 +390,10 @@ internal sealed class ReplicationModel(LogHarness leader, LogHarness follower, R
         {
             return;
         }
-        Assert.Equal(await leader.Log.ReadProducersAsync(), await follower.Log.ReadProducersAsync());
+        Assert.Equal(await leader.Log.Lookups.ReadProducersAsync(), await follower.Log.Lookups.ReadProducersAsync());
         Assert.Equal(Offset.Max(start, leader.Log.LastStableOffset), Offset.Max(start, follower.Log.LastStableOffset));
-        FetchReply expected = await leader.Log.ReadAsync(start, 1_000_000, IsolationLevel.ReadCommitted);
-        FetchReply found = await follower.Log.ReadAsync(start, 1_000_000, IsolationLevel.ReadCommitted);
+        FetchReply expected = await leader.Log.Reads.ReadAsync(start, 1_000_000, IsolationLevel.ReadCommitted);
+        FetchReply found = await follower.Log.Reads.ReadAsync(start, 1_000_000, IsolationLevel.ReadCommitted);
         Assert.Equal(expected.HighWatermark, found.HighWatermark);
         Offset end = Offset.Min(EndOf(expected.Data.Bytes) ?? start, EndOf(found.Data.Bytes) ?? start);
         Assert.Equal(

@@ -49,7 +49,7 @@ public sealed class ReplicationModelTests
             ("file.delete.delay.ms", "1000"),
         ];
         await using LogHarness leader = await LogHarness.StartAsync(configs: [.. shared, ("flush.messages", "1")]);
-        leader.CommitLimit = leader.Log.CommitLimit = Offset.Zero;
+        leader.CommitLimit = leader.Log.Replication.CommitLimit = Offset.Zero;
         await using (LogHarness follower = await LogHarness.StartFollowerAsync([.. shared, ("flush.messages", flushMessages)]))
         {
             var model = new ReplicationModel(leader, follower, random, compacts);
@@ -70,8 +70,8 @@ public sealed class ReplicationModelTests
         while (follower.Log.EndOffset < leader.Log.EndOffset)
         {
             Offset from = Offset.Max(follower.Log.EndOffset, start);
-            using Partitions.RecordData data = (await leader.Log.ReadForReplicaAsync(from, random.Next(1, 1500))).Data;
-            await follower.Log.FollowAsync(
+            using Partitions.RecordData data = (await leader.Log.Reads.ReadForReplicaAsync(from, random.Next(1, 1500))).Data;
+            await follower.Log.Follower.FollowAsync(
                 new FollowedChange
                 {
                     BeginAt = from == start ? start : Offset.None,
@@ -88,6 +88,6 @@ public sealed class ReplicationModelTests
         }
         Assert.Equal(ReplicaBatch.Join(await leader.ReadBatchesAsync(start)), ReplicaBatch.Join(await follower.ReadBatchesAsync(start)));
         Assert.Equal(start, follower.Log.StartOffset);
-        Assert.Empty((await follower.Log.VerifyAsync()).Damage);
+        Assert.Empty((await follower.Log.Lookups.VerifyAsync()).Damage);
     }
 }

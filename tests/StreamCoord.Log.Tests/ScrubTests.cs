@@ -17,7 +17,7 @@ public sealed class ScrubTests
             log.Log,
             [
                 (_, _) => Task.FromResult<RecordData?>(null),
-                async (from, maxBytes) => (await copy.Log.ReadForReplicaAsync(from, maxBytes)).Data,
+                async (from, maxBytes) => (await copy.Log.Reads.ReadForReplicaAsync(from, maxBytes)).Data,
             ],
             _ => Task.CompletedTask
         );
@@ -32,7 +32,7 @@ public sealed class ScrubTests
             );
         }
 
-        Assert.Null(log.Log.DamagedFrom);
+        Assert.Null(log.Log.Health.DamagedFrom);
         Assert.Equal(3, (await log.ReadAllAsync()).Count);
     }
 
@@ -45,7 +45,7 @@ public sealed class ScrubTests
     {
         await using LogHarness log = await FillAsync(),
             copy = await FillAsync();
-        await copy.Log.TruncateAsync(new Offset(2));
+        await copy.Log.Replication.TruncateAsync(new Offset(2));
         string segment = Assert.Single(log.Simulated.Find(".log"));
         byte[] whole = log.Simulated.Read(segment);
         log.Simulated.FlipBit(segment, (whole.Length / 3) + 11, bit: 2);
@@ -59,12 +59,12 @@ public sealed class ScrubTests
             log.Simulated.FlipBit(segment, whole.Length - 3, bit: 2);
         }
         byte[] damaged = log.Simulated.Read(segment);
-        CopyReader reader = async (from, maxBytes) => (await copy.Log.ReadForReplicaAsync(from, maxBytes)).Data;
+        CopyReader reader = async (from, maxBytes) => (await copy.Log.Reads.ReadForReplicaAsync(from, maxBytes)).Data;
 
         await new LogScrubber(log.Log, [reader], _ => Task.CompletedTask).ScrubSegmentAsync(Offset.Zero);
 
         Assert.Equal(isRestDamaged ? damaged : whole, log.Simulated.Read(segment));
-        Assert.Equal(isRestDamaged ? new Offset(1) : null, log.Log.DamagedFrom);
+        Assert.Equal(isRestDamaged ? new Offset(1) : null, log.Log.Health.DamagedFrom);
     }
 
     [Fact]
@@ -77,7 +77,7 @@ public sealed class ScrubTests
 
         await new LogScrubber(log.Log, [], sizeBytes => Task.FromResult(pacedBytes += sizeBytes)).ScrubSegmentAsync(Offset.Zero);
 
-        Assert.Equal(new Offset(1), log.Log.DamagedFrom);
+        Assert.Equal(new Offset(1), log.Log.Health.DamagedFrom);
         Assert.Equal(damaged, log.Simulated.Read(segment));
         Assert.True(pacedBytes > 0);
     }
@@ -93,7 +93,7 @@ public sealed class ScrubTests
         )
         {
             log.Simulated.FlipBit(segment, position, bit);
-            ReplicaRead read = await log.Log.ReadForReplicaAsync(new Offset(2), maxBytes: 1_000);
+            ReplicaRead read = await log.Log.Reads.ReadForReplicaAsync(new Offset(2), maxBytes: 1_000);
             read.Data.Dispose();
             // After a wrong length, the next batch is found only at an entry of the index.
             Assert.True(read.Batches.Count == 1 || position is >= 8 and < 12, $"Bit {bit} of byte {position} hides it: {read.Damage}");
@@ -113,7 +113,7 @@ public sealed class ScrubTests
         // The last byte of the first batch's offset.
         log.Simulated.FlipBit(Assert.Single(log.Simulated.Find(".log")), position: 7, bit: 2);
 
-        DamagedRange? damage = (await log.Log.ReadForReplicaAsync(Offset.Zero, maxBytes: 1_000)).Damage;
+        DamagedRange? damage = (await log.Log.Reads.ReadForReplicaAsync(Offset.Zero, maxBytes: 1_000)).Damage;
         Assert.Equal((Offset.Zero, new Offset(1)), (damage?.From, damage?.To));
         Assert.Equal(7, (await log.ReadAllAsync(from: 1)).Count);
     }
@@ -124,9 +124,9 @@ public sealed class ScrubTests
         await using LogHarness log = await FillAsync();
         byte[] whole = log.Simulated.Read(Assert.Single(log.Simulated.Find(".log")));
 
-        string path = await log.Log.SaveTailAsync(new Offset(1), new LeaderEpoch(100_000));
-        await log.Log.TruncateAsync(new Offset(2));
-        await log.Log.SaveTailAsync(new Offset(1), new LeaderEpoch(100_000));
+        string path = await log.Log.Follower.SaveTailAsync(new Offset(1), new LeaderEpoch(100_000));
+        await log.Log.Replication.TruncateAsync(new Offset(2));
+        await log.Log.Follower.SaveTailAsync(new Offset(1), new LeaderEpoch(100_000));
         await log.CrashAsync(new Random(1));
         await log.Manager.CheckSpaceAsync();
 
@@ -140,7 +140,7 @@ public sealed class ScrubTests
         await using LogHarness leader = await FillAsync(),
             follower = await LogHarness.StartFollowerAsync(("cleanup.policy", "compact"), ("segment.bytes", "100"));
         List<ReplicaBatch> batches = await leader.ReadBatchesAsync(Offset.Zero);
-        await follower.Log.FollowAsync(new FollowedChange { Batches = batches[0].Bytes.Concat(batches[2].Bytes).ToArray() });
+        await follower.Log.Follower.FollowAsync(new FollowedChange { Batches = batches[0].Bytes.Concat(batches[2].Bytes).ToArray() });
         var scrubber = new LogScrubber(follower.Log, [], _ => Task.CompletedTask);
 
         Assert.Equal(new Offset(2), await scrubber.ScrubSegmentAsync(Offset.Zero));

@@ -38,11 +38,11 @@ public sealed class SegmentAgeTests
                 Path.Combine(harness.Directory, SegmentFileName.Log(Offset.Zero)),
                 harness.Time.GetUtcNow().UtcDateTime
             );
-            await harness.Log.MaintainAsync();
+            await harness.Log.Maintenance.MaintainAsync();
             Assert.Equal(0, harness.Log.StartOffset.Value);
 
             harness.Time.Advance(TimeSpan.FromMilliseconds(1001));
-            await harness.Log.MaintainAsync();
+            await harness.Log.Maintenance.MaintainAsync();
             Assert.Equal(1, harness.Log.StartOffset.Value);
         }
         finally
@@ -65,15 +65,15 @@ public sealed class SegmentAgeTests
         );
         await harness.AppendAsync(harness.Record("0", "a"));
         await harness.AppendAsync(harness.Record("1", "a"));
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.CompactAsync();
         await harness.AppendAsync(harness.Record("2", "b"));
         await harness.RestartAsync();
 
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.CompactAsync();
         Assert.Equal([0L, 1, 2], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
 
         harness.Time.Advance(TimeSpan.FromMilliseconds(1001));
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.CompactAsync();
         Assert.Equal([1L, 2], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
     }
 }

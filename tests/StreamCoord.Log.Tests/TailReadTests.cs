@@ -19,9 +19,9 @@ public sealed class TailReadTests
         using var held = new ManualResetEventSlim();
         Task holding = harness.Io.Reads.RunAsync(held.Wait);
 
-        Task<FetchReply> newest = harness.Log.ReadAsync(new Offset(99), 1_000);
+        Task<FetchReply> newest = harness.Log.Reads.ReadAsync(new Offset(99), 1_000);
         harness.Simulated.IsCached = false;
-        Task<FetchReply> older = harness.Log.ReadAsync(new Offset(10), 1_000);
+        Task<FetchReply> older = harness.Log.Reads.ReadAsync(new Offset(10), 1_000);
 
         Assert.True(newest.IsCompletedSuccessfully);
         Assert.False(older.IsCompleted);
@@ -47,7 +47,7 @@ public sealed class TailReadTests
             var from = new Offset(Math.Max(0, harness.Log.EndOffset.Value - random.Next(1, 8)));
             int maxBytes = random.Next(1, 2_000);
 
-            Task<FetchReply> reading = harness.Log.ReadAsync(from, maxBytes);
+            Task<FetchReply> reading = harness.Log.Reads.ReadAsync(from, maxBytes);
             atOnce += reading.IsCompletedSuccessfully ? 1 : 0;
             byte[] read = (await reading).Data.Bytes.ToArray();
 
@@ -55,7 +55,7 @@ public sealed class TailReadTests
             if (i % 10 == 0)
             {
                 await harness.RestartAsync();
-                byte[] again = (await harness.Log.ReadAsync(from, maxBytes)).Data.Bytes.ToArray();
+                byte[] again = (await harness.Log.Reads.ReadAsync(from, maxBytes)).Data.Bytes.ToArray();
                 int common = Math.Min(read.Length, again.Length);
                 Assert.InRange(common, 1, int.MaxValue);
                 Assert.Equal(again.AsSpan(0, common), read.AsSpan(0, common));
@@ -69,14 +69,14 @@ public sealed class TailReadTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         await harness.AppendAsync(harness.Record("flushed"));
-        await harness.Log.AppendAsync(TestRecord.Batch(harness.Record("written")), RequiredAcks.Leader);
+        await harness.Log.Appends.AppendAsync(TestRecord.Batch(harness.Record("written")), RequiredAcks.Leader);
         Assert.Equal((1, 2), (harness.Log.HighWatermark.Value, harness.Log.EndOffset.Value));
 
-        Assert.Equal(0, (await harness.Log.ReadAsync(new Offset(1), 1_000)).Data.Bytes.Length);
-        int visible = (await harness.Log.ReadAsync(Offset.Zero, 1_000)).Data.Bytes.Length;
+        Assert.Equal(0, (await harness.Log.Reads.ReadAsync(new Offset(1), 1_000)).Data.Bytes.Length);
+        int visible = (await harness.Log.Reads.ReadAsync(Offset.Zero, 1_000)).Data.Bytes.Length;
         await harness.AppendAsync(harness.Record("flushed as well"));
 
-        Assert.InRange((await harness.Log.ReadAsync(Offset.Zero, 1_000)).Data.Bytes.Length, (2 * visible) + 1, int.MaxValue);
+        Assert.InRange((await harness.Log.Reads.ReadAsync(Offset.Zero, 1_000)).Data.Bytes.Length, (2 * visible) + 1, int.MaxValue);
     }
 
     [Fact]

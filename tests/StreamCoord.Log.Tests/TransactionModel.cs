@@ -97,7 +97,7 @@ internal sealed class TransactionModel(LogHarness harness, Random random)
         Offset at = new(from);
         while (at < harness.Log.LastStableOffset)
         {
-            FetchReply reply = await harness.Log.ReadAsync(at, maxBytes, IsolationLevel.ReadCommitted);
+            FetchReply reply = await harness.Log.Reads.ReadAsync(at, maxBytes, IsolationLevel.ReadCommitted);
             Assert.True(reply.Error == ErrorCode.None, reply.Message);
             using RecordData data = reply.Data;
             if (data.Bytes.IsEmpty)
@@ -133,7 +133,7 @@ internal sealed class TransactionModel(LogHarness harness, Random random)
     private async Task AppendPlainAsync()
     {
         TestRecord[] records = RandomRecords();
-        AppendReply reply = await harness.Log.AppendAsync(TestRecord.Batch(records), RequiredAcks.All);
+        AppendReply reply = await harness.Log.Appends.AppendAsync(TestRecord.Batch(records), RequiredAcks.All);
         Trace($"append {records.Length} -> {reply.BaseOffset}");
         Note(records, reply, null);
     }
@@ -194,7 +194,7 @@ internal sealed class TransactionModel(LogHarness harness, Random random)
     {
         harness.Time.Advance(TimeSpan.FromSeconds(random.Next(1, 90)));
         Trace("maintain");
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         _isCompacted = harness.Config.Compacts;
     }
 
@@ -206,7 +206,7 @@ internal sealed class TransactionModel(LogHarness harness, Random random)
         }
         _start = random.NextInt64(harness.Log.StartOffset.Value, harness.Log.HighWatermark.Value + 1);
         Trace($"delete records before {_start}");
-        Assert.Equal(ErrorCode.None, (await harness.Log.DeleteRecordsAsync(new Offset(_start))).Error);
+        Assert.Equal(ErrorCode.None, (await harness.Log.Maintenance.DeleteRecordsAsync(new Offset(_start))).Error);
         foreach (long offset in _entries.Keys.Where(offset => offset < _start).ToArray())
         {
             _entries.Remove(offset);
@@ -216,13 +216,13 @@ internal sealed class TransactionModel(LogHarness harness, Random random)
     private async Task CloseIdleAsync()
     {
         Trace("close idle");
-        await Poll.UntilAsync(async () => await harness.Log.CloseIfIdleAsync(TimeSpan.Zero));
+        await Poll.UntilAsync(async () => await harness.Log.Files.CloseIfIdleAsync(TimeSpan.Zero));
     }
 
     private Task RollAsync()
     {
         Trace("roll");
-        return harness.Log.RollAsync();
+        return harness.Log.Maintenance.RollAsync();
     }
 
     private TestRecord[] RandomRecords() =>

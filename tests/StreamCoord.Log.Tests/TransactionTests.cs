@@ -33,30 +33,32 @@ public sealed class TransactionTests
         for (int pass = 0; pass < 4; pass++)
         {
             await leader.AppendAsync(leader.Record("plain", $"k{pass}"));
-            await leader.Log.RollAsync();
+            await leader.Log.Maintenance.RollAsync();
             leader.Time.Advance(TimeSpan.FromSeconds(2));
-            await leader.Log.MaintainAsync();
+            await leader.Log.Maintenance.MaintainAsync();
         }
         List<ReplicaBatch> batches = await leader.ReadBatchesAsync(Offset.Zero);
         await using LogHarness copy = await LogHarness.StartFollowerAsync(("cleanup.policy", "compact"));
 
-        await copy.Log.FollowAsync(new FollowedChange { Batches = batches.SelectMany(batch => batch.Bytes).ToArray(), MustFlush = true });
-        copy.Log.CommitLimit = copy.Log.EndOffset;
+        await copy.Log.Follower.FollowAsync(
+            new FollowedChange { Batches = batches.SelectMany(batch => batch.Bytes).ToArray(), MustFlush = true }
+        );
+        copy.Log.Replication.CommitLimit = copy.Log.EndOffset;
 
         // The empty batch keeps the producer's sequence number.
         Assert.Equal((5, BatchLayout.HeaderSizeBytes), (batches.Count, batches[0].Bytes.Length));
         Assert.Equal(leader.Log.EndOffset, copy.Log.LastStableOffset);
 
         // An older version opened a transaction there, and kept it in its snapshots.
-        copy.Log.UnderLock(open =>
+        copy.Log.Files.UnderLock(open =>
         {
             open.Producers.Producers[7].Open(Offset.Zero);
             open.Producers.Undecided.Opened(7, Offset.Zero);
         });
-        await copy.Log.RollAsync();
+        await copy.Log.Maintenance.RollAsync();
         await copy.RestartAsync();
-        copy.Log.CommitLimit = copy.Log.EndOffset;
-        Assert.Equal(Offset.None, Assert.Single(await copy.Log.ReadProducersAsync()).OpenTransactionFrom);
+        copy.Log.Replication.CommitLimit = copy.Log.EndOffset;
+        Assert.Equal(Offset.None, Assert.Single(await copy.Log.Lookups.ReadProducersAsync()).OpenTransactionFrom);
         Assert.Equal(leader.Log.EndOffset, copy.Log.LastStableOffset);
     }
 
@@ -64,10 +66,10 @@ public sealed class TransactionTests
     public async Task TryAdmit_AfterAMarkerInBetween_IsRefused()
     {
         await using LogHarness harness = await LogHarness.StartAsync();
-        TransactionAdmission.Inquiry inquiry = harness.Log.Transactions.Begin(7, 0);
+        TransactionAdmission.Inquiry inquiry = harness.Log.Appends.Transactions.Begin(7, 0);
         await MarkAsync(harness, 7, 0, isCommit: false);
-        Assert.False(harness.Log.Transactions.TryAdmit(inquiry));
-        Assert.False(harness.Log.Transactions.IsKnown(7, 0));
+        Assert.False(harness.Log.Appends.Transactions.TryAdmit(inquiry));
+        Assert.False(harness.Log.Appends.Transactions.IsKnown(7, 0));
     }
 
     [Fact]
@@ -76,7 +78,7 @@ public sealed class TransactionTests
         await using LogHarness harness = await LogHarness.StartAsync();
         Admit(harness, 7, 0);
         await AppendAsync(harness, 7, 0, 0);
-        AppendReply outside = await harness.Log.AppendAsync(
+        AppendReply outside = await harness.Log.Appends.AppendAsync(
             TestRecord.Batch(
                 new RecordBatchBuilder
                 {
@@ -99,7 +101,7 @@ public sealed class TransactionTests
         Assert.Equal(ErrorCode.InvalidProducerEpoch, (await MarkAsync(harness, 7, 1, isCommit: true)).Error);
         Assert.Equal(
             ErrorCode.TransactionCoordinatorFenced,
-            (await harness.Log.AppendMarkerAsync(new ProducerMarker(7, 2, true, CoordinatorEpoch - 1))).Error
+            (await harness.Log.Appends.AppendMarkerAsync(new ProducerMarker(7, 2, true, CoordinatorEpoch - 1))).Error
         );
         Admit(harness, 7, 1);
         Assert.Equal(ErrorCode.InvalidProducerEpoch, (await AppendAsync(harness, 7, 1, 0)).Error);
@@ -117,7 +119,7 @@ public sealed class TransactionTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         using RecordData marker = new TransactionMarker(true, 0).ToBatch(7, 0, harness.NowMs);
-        Assert.Equal(ErrorCode.InvalidRecord, (await harness.Log.AppendAsync(marker, RequiredAcks.All)).Error);
+        Assert.Equal(ErrorCode.InvalidRecord, (await harness.Log.Appends.AppendAsync(marker, RequiredAcks.All)).Error);
     }
 
     [Fact]
@@ -144,15 +146,15 @@ public sealed class TransactionTests
     {
         await using LogHarness harness = await LogHarness.StartAsync();
         Admit(harness, 7, 0);
-        Task wait = harness.Log.WaitForRecordsAsync(Offset.Zero, IsolationLevel.ReadCommitted, TestContext.Current.CancellationToken);
+        Task wait = harness.Log.Reads.WaitForRecordsAsync(Offset.Zero, IsolationLevel.ReadCommitted, TestContext.Current.CancellationToken);
         await AppendAsync(harness, 7, 0, 0);
-        FetchReply open = await harness.Log.ReadAsync(Offset.Zero, 1000, IsolationLevel.ReadCommitted);
+        FetchReply open = await harness.Log.Reads.ReadAsync(Offset.Zero, 1000, IsolationLevel.ReadCommitted);
         Assert.True(open.Data.Bytes.IsEmpty);
         Assert.Equal(new Offset(1), open.HighWatermark);
         Assert.Equal(Offset.Zero, open.LastStableOffset);
         await MarkAsync(harness, 7, 0, isCommit: true);
         await wait;
-        Assert.False((await harness.Log.ReadAsync(Offset.Zero, 1000, IsolationLevel.ReadCommitted)).Data.Bytes.IsEmpty);
+        Assert.False((await harness.Log.Reads.ReadAsync(Offset.Zero, 1000, IsolationLevel.ReadCommitted)).Data.Bytes.IsEmpty);
     }
 
     [Fact]
@@ -169,8 +171,8 @@ public sealed class TransactionTests
         Admit(harness, 7, 0);
         await AppendAsync(harness, 7, 0, 0);
         harness.Time.Advance(TimeSpan.FromHours(1));
-        await harness.Log.MaintainAsync();
-        ProducerDescription producer = Assert.Single(await harness.Log.ReadProducersAsync());
+        await harness.Log.Maintenance.MaintainAsync();
+        ProducerDescription producer = Assert.Single(await harness.Log.Lookups.ReadProducersAsync());
         Assert.Equal(Offset.Zero, producer.OpenTransactionFrom);
     }
 
@@ -186,13 +188,13 @@ public sealed class TransactionTests
         for (int round = 0; round < 4; round++)
         {
             await harness.AppendAsync(harness.Record("x", "other"));
-            await harness.Log.RollAsync();
-            await harness.Log.MaintainAsync();
+            await harness.Log.Maintenance.RollAsync();
+            await harness.Log.Maintenance.MaintainAsync();
             harness.Time.Advance(TimeSpan.FromMinutes(1));
         }
-        using RecordData left = (await harness.Log.ReadAsync(Offset.Zero, 100_000)).Data;
+        using RecordData left = (await harness.Log.Reads.ReadAsync(Offset.Zero, 100_000)).Data;
         Assert.DoesNotContain(Batches(left), header => header.IsControl);
-        Assert.Empty((await harness.Log.ReadAsync(Offset.Zero, 100_000, IsolationLevel.ReadCommitted)).Aborted);
+        Assert.Empty((await harness.Log.Reads.ReadAsync(Offset.Zero, 100_000, IsolationLevel.ReadCommitted)).Aborted);
     }
 
     [Fact]
@@ -201,13 +203,13 @@ public sealed class TransactionTests
         await using LogHarness harness = await LogHarness.StartAsync();
         Admit(harness, 7, 0);
         await AppendAsync(harness, 7, 0, 0);
-        await harness.Log.RollAsync();
+        await harness.Log.Maintenance.RollAsync();
         await MarkAsync(harness, 7, 0, isCommit: false);
-        await harness.Log.RollAsync();
+        await harness.Log.Maintenance.RollAsync();
         await harness.RestartAsync();
-        FetchReply sound = await harness.Log.ReadAsync(Offset.Zero, 1, IsolationLevel.ReadCommitted);
+        FetchReply sound = await harness.Log.Reads.ReadAsync(Offset.Zero, 1, IsolationLevel.ReadCommitted);
         Assert.Equal([new AbortedTransaction(7, Offset.Zero)], sound.Aborted);
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         string path = harness
             .Disk.List(harness.Directory)
             .Select(entry => Path.Combine(harness.Directory, entry.Name))
@@ -219,7 +221,7 @@ public sealed class TransactionTests
         await harness.OpenAsync();
         Assert.Equal(
             [new AbortedTransaction(7, Offset.Zero)],
-            (await harness.Log.ReadAsync(Offset.Zero, 1, IsolationLevel.ReadCommitted)).Aborted
+            (await harness.Log.Reads.ReadAsync(Offset.Zero, 1, IsolationLevel.ReadCommitted)).Aborted
         );
     }
 
@@ -229,17 +231,17 @@ public sealed class TransactionTests
         await using LogHarness harness = await LogHarness.StartAsync();
         Admit(harness, 7, 0);
         await AppendAsync(harness, 7, 0, 0);
-        await harness.Log.RollAsync();
+        await harness.Log.Maintenance.RollAsync();
         await MarkAsync(harness, 7, 0, isCommit: false);
-        await harness.Log.RollAsync();
-        await harness.Log.CloseAsync();
+        await harness.Log.Maintenance.RollAsync();
+        await harness.Log.Files.CloseAsync();
         string index = Assert.Single(harness.Simulated.Find(".txnindex"));
 
         harness.Simulated.Overwrite(index, [0]);
         harness.Simulated.Overwrite(Path.ChangeExtension(index, Segments.SegmentFileName.SnapshotSuffix), [0]);
         await harness.OpenAsync();
 
-        FetchReply reply = await harness.Log.ReadAsync(Offset.Zero, 1, IsolationLevel.ReadCommitted);
+        FetchReply reply = await harness.Log.Reads.ReadAsync(Offset.Zero, 1, IsolationLevel.ReadCommitted);
         Assert.Equal([new AbortedTransaction(7, Offset.Zero)], reply.Aborted);
     }
 
@@ -258,12 +260,12 @@ public sealed class TransactionTests
         await AppendAsync(harness, 8, 0, 0);
         await MarkAsync(harness, 8, 0, isCommit: false);
         await harness.RestartAsync();
-        FetchReply all = await harness.Log.ReadAsync(Offset.Zero, 2_000_000, IsolationLevel.ReadCommitted);
+        FetchReply all = await harness.Log.Reads.ReadAsync(Offset.Zero, 2_000_000, IsolationLevel.ReadCommitted);
         Assert.Equal([new AbortedTransaction(7, Offset.Zero), new AbortedTransaction(8, new Offset(4))], all.Aborted);
     }
 
     internal static void Admit(LogHarness harness, long producerId, short epoch) =>
-        Assert.True(harness.Log.Transactions.TryAdmit(harness.Log.Transactions.Begin(producerId, epoch)));
+        Assert.True(harness.Log.Appends.Transactions.TryAdmit(harness.Log.Appends.Transactions.Begin(producerId, epoch)));
 
     internal static Task<AppendReply> AppendAsync(
         LogHarness harness,
@@ -281,11 +283,14 @@ public sealed class TransactionTests
             BaseSequence = sequence,
             IsTransactional = true,
         };
-        return harness.Log.AppendAsync(TestRecord.Batch(builder, all.Length == 0 ? [harness.Record("v", "k")] : all), RequiredAcks.All);
+        return harness.Log.Appends.AppendAsync(
+            TestRecord.Batch(builder, all.Length == 0 ? [harness.Record("v", "k")] : all),
+            RequiredAcks.All
+        );
     }
 
     internal static Task<AppendReply> MarkAsync(LogHarness harness, long producerId, short epoch, bool isCommit) =>
-        harness.Log.AppendMarkerAsync(new ProducerMarker(producerId, epoch, isCommit, CoordinatorEpoch));
+        harness.Log.Appends.AppendMarkerAsync(new ProducerMarker(producerId, epoch, isCommit, CoordinatorEpoch));
 
     private static List<BatchHeader> Batches(RecordData data)
     {

@@ -1,5 +1,6 @@
 using StreamCoord.Log.Following;
 using StreamCoord.Log.Keys;
+using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Producers;
 using StreamCoord.Log.Segments;
 using StreamCoord.Records;
@@ -9,7 +10,7 @@ namespace StreamCoord.Log.Appending;
 /// <summary>
 /// Writes batches to the active segment of an open log, and decides when to roll it. Requires the log's lock and an I/O thread.
 /// </summary>
-internal sealed class BatchAppender(OpenLog log, LogContext context)
+internal sealed class BatchAppender(OpenLog log, LogContext context, Lazy<PartitionKeys> keys)
 {
     // An offset delta within a segment's index is an unsigned 32-bit number; Kafka keeps to the signed range.
     private const long OffsetSpanMax = int.MaxValue;
@@ -34,9 +35,15 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
     /// are rejected, and duplicates get their original offsets; neither is written. Returns the bytes written. Throws on a disk failure;
     /// the caller must then truncate the log to its previous end.
     /// </summary>
-    public long Append(IReadOnlyList<PendingAppend> group, LeaderEpoch epoch, LogConfig config, TransactionAdmission transactions)
+    public long Append(
+        IReadOnlyList<PendingAppend> group,
+        LeaderEpoch epoch,
+        LogConfig config,
+        TransactionAdmission transactions,
+        HeldBytes held
+    )
     {
-        log.Owner.OpenKeys(log);
+        OpenKeys();
         Offset next = log.EndOffset;
         long sizeBytes = 0;
         foreach (PendingAppend request in group)
@@ -44,7 +51,7 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
             bool isSettled =
                 request.IsMirrored || config.Mirror is not null
                     ? MirrorAdmission.TrySettle(request, config.Mirror, log.StartOffset, next)
-                    : IsSettledByProducer(request, epoch, transactions) || IsSettledByConditions(request, next, config);
+                    : IsSettledByProducer(request, epoch, transactions, held) || IsSettledByConditions(request, next, config);
             if (isSettled)
             {
                 continue;
@@ -72,7 +79,7 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
     /// </summary>
     public void AppendFollowed(FollowedBatches batches, LogConfig config)
     {
-        log.Owner.OpenKeys(log);
+        OpenKeys();
         int from = 0;
         foreach (BatchHeader header in batches.Headers)
         {
@@ -90,7 +97,16 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
         WriteFollowed(batches, ref from, config);
     }
 
-    private bool IsSettledByProducer(PendingAppend request, LeaderEpoch epoch, TransactionAdmission transactions)
+    // Opens or closes the key index as the configuration says.
+    private void OpenKeys()
+    {
+        if (log.Settings.Config.IndexesKeys || log.Keys is not null)
+        {
+            keys.Value.Indexer.Open(log);
+        }
+    }
+
+    private bool IsSettledByProducer(PendingAppend request, LeaderEpoch epoch, TransactionAdmission transactions, HeldBytes held)
     {
         ProducerVerdict verdict = CheckProducer(request, transactions);
         if (request.Sender is not null && verdict.Error is ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber)
@@ -103,10 +119,10 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
         if (
             verdict is { Error: ErrorCode.None or ErrorCode.OutOfOrderSequenceNumber, Duplicate: null }
             && !request.IsFromCoordinator
-            && log.Owner.Refusal is { } full
+            && held.Refusal is { } full
         )
         {
-            string partition = log.Owner.FindName?.Invoke() is { } name ? $"partition {name}" : "the partition";
+            string partition = log.Settings.FindName?.Invoke() is { } name ? $"partition {name}" : "the partition";
             verdict = ProducerVerdict.Refuse(ErrorCode.PolicyViolation, $"Cannot write to {partition}. {full.Message}");
         }
         if (verdict.Error != ErrorCode.None)
@@ -130,11 +146,11 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
         {
             return false;
         }
-        if (ConditionCheck.NeedsUnwritten(request.Conditions, log, next))
+        if (keys.Value.Conditions.NeedsUnwritten(request.Conditions, log, next))
         {
             WriteGathered(config);
         }
-        return ConditionCheck.TrySettle(request, log, next);
+        return keys.Value.Conditions.TrySettle(request, log, next);
     }
 
     private static ProducerVerdict AskForOrder(in BatchHeader batch) =>
@@ -229,7 +245,7 @@ internal sealed class BatchAppender(OpenLog log, LogContext context)
         }
         if (log.Keys is { } index)
         {
-            log.Owner.Keys.Indexer.Follow(index, header, bytes);
+            keys.Value.Indexer.Follow(index, header, bytes);
         }
         _gatheredHeaders.Add(header);
         _gatheredBytes += header.SizeBytes;

@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Logging;
+using StreamCoord.Log.Keys;
+using StreamCoord.Log.Maintenance;
 using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Storage;
 using StreamCoord.Partitions;
@@ -11,16 +13,27 @@ namespace StreamCoord.Log.Appending;
 /// committed.
 /// </summary>
 /// <remarks>Called on an append thread with one group at a time; holds the log's lock meanwhile.</remarks>
-internal sealed partial class GroupWriter(LogContext context, PartitionLog owner, LogFlusher flusher)
+internal sealed partial class GroupWriter(
+    LogContext context,
+    LogSettings settings,
+    LogPositions positions,
+    LogTerm term,
+    LogFiles files,
+    HeldBytes held,
+    Lazy<PartitionKeys> keys
+)
 {
     // Set by a write that leaves its flush to FlushShared. Guarded by the log's lock.
     private long? _unflushedSince;
 
+    public TimeSpan LastWriteTime { get; private set; }
+
     /// <summary>The rounds in which a group can be written; null if it is too large or the log does not share its flushes.</summary>
-    public WriteRounds? RoundsFor(long sizeBytes) => owner.Config.WaitsForFlush && owner.FitsRound(sizeBytes) ? context.Io.Rounds : null;
+    public WriteRounds? RoundsFor(long sizeBytes) => settings.Config.WaitsForFlush && files.FitsRound(sizeBytes) ? context.Io.Rounds : null;
 
     /// <summary>The claim of the next group. Its flush also covers what earlier groups have left.</summary>
-    public DiskClaim ClaimFor(long sizeBytes, bool needsFlush) => owner.Demand.Write(sizeBytes, needsFlush && owner.Config.WaitsForFlush);
+    public DiskClaim ClaimFor(long sizeBytes, bool needsFlush) =>
+        files.Demand.Write(sizeBytes, needsFlush && settings.Config.WaitsForFlush);
 
     /// <summary>Writes a group; true when it waited for a flush.</summary>
     public bool Write(IReadOnlyList<PendingAppend> group) => Write(group, isInRound: false);
@@ -29,22 +42,22 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
     public bool WriteShared(IReadOnlyList<PendingAppend> group)
     {
         Write(group, isInRound: true);
-        using (owner.Writer.Enter())
+        using (files.Writer.Enter())
         {
-            return _unflushedSince is null || owner.Current?.TryShareFlush() != false;
+            return _unflushedSince is null || files.Current?.TryShareFlush() != false;
         }
     }
 
     /// <summary>Flushes the group of <see cref="WriteShared"/>, which commits its appends unless they wait for followers.</summary>
     public void FlushShared()
     {
-        using (owner.Writer.Enter())
+        using (files.Writer.Enter())
         {
             if (_unflushedSince is { } queued)
             {
                 _unflushedSince = null;
-                flusher.FlushHere();
-                flusher.EndWrite();
+                files.Flusher.FlushHere();
+                files.Flusher.EndWrite();
                 context.Metrics.Written(context.Time.GetElapsedTime(queued));
             }
         }
@@ -52,16 +65,16 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
 
     private bool Write(IReadOnlyList<PendingAppend> group, bool isInRound)
     {
-        flusher.YieldToFlush();
-        using (owner.Writer.Enter())
+        files.Flusher.YieldToFlush();
+        using (files.Writer.Enter())
         {
             context.LimitOpenFiles();
-            flusher.BeginWrite();
+            files.Flusher.BeginWrite();
             try
             {
                 // Opening the log can end the term. Read the epoch once: it can also end concurrently, without the writer lock.
-                OpenLog? log = owner.NeedsEpoch ? null : owner.EnsureOpen();
-                LeaderEpoch epoch = owner.Epoch;
+                OpenLog? log = term.NeedsEpoch ? null : files.EnsureOpen();
+                LeaderEpoch epoch = term.Epoch;
                 if (log is null || epoch == LeaderEpoch.Unknown)
                 {
                     group.RefuseAll(ErrorCode.NotLeaderOrFollower, "The partition is waiting for a new leader epoch. Retry.");
@@ -71,7 +84,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
             }
             catch (IOException exception)
             {
-                owner.Term.Suspend();
+                term.Suspend();
                 group.RefuseAll(ErrorCode.KafkaStorageError, DiskErrors.Describe(exception));
                 return false;
             }
@@ -79,8 +92,8 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
             catch (Exception exception)
 #pragma warning restore CA1031
             {
-                owner.Term.Suspend();
-                LogWriterBroken(context.Logger, exception, owner.Directory);
+                term.Suspend();
+                LogWriterBroken(context.Logger, exception, settings.Directory);
                 foreach (PendingAppend append in group)
                 {
                     append.Fail(exception);
@@ -92,7 +105,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
                 // Otherwise, a waiting reader would start a flush of its own.
                 if (_unflushedSince is null)
                 {
-                    flusher.EndWrite();
+                    files.Flusher.EndWrite();
                 }
             }
         }
@@ -100,16 +113,16 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
 
     private bool WriteAndFlush(OpenLog log, IReadOnlyList<PendingAppend> group, LeaderEpoch epoch, bool isInRound)
     {
-        LogConfig config = owner.Config;
+        LogConfig config = settings.Config;
         Offset before = log.EndOffset;
         long sizeBytes = 0;
         long started = context.Time.GetTimestamp();
-        owner.GuardDisk(before, () => sizeBytes = log.Appender.Append(group, epoch, config, owner.Transactions));
-        owner.LastWriteTime = context.Time.GetElapsedTime(started);
+        files.GuardDisk(before, () => sizeBytes = log.Appender.Append(group, epoch, config, term.Transactions, held));
+        LastWriteTime = context.Time.GetElapsedTime(started);
         long records = config.Mirror is null ? log.EndOffset - before : group.CountRecords();
         context.Metrics.Appended(sizeBytes, records, group.Count);
-        owner.Activity?.Appended(records, sizeBytes);
-        owner.Demand.NoteWritten(sizeBytes);
+        files.Activity.Appended(records, sizeBytes);
+        files.Demand.NoteWritten(sizeBytes);
         Publish(log);
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)
@@ -122,12 +135,12 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
             QueueUncommitted(group);
             return false;
         }
-        bool isOverlapped = isFlushDue && config.WaitsForFlush && flusher.TryOverlap(log, group[0].QueuedTimestamp);
-        bool flushesHere = isFlushDue ? !isOverlapped : flusher.LimitUnflushed();
+        bool isOverlapped = isFlushDue && config.WaitsForFlush && files.Flusher.TryOverlap(log, group[0].QueuedTimestamp);
+        bool flushesHere = isFlushDue ? !isOverlapped : files.Flusher.LimitUnflushed();
         if (flushesHere)
         {
             AnsweredAppends.HandOver();
-            owner.GuardDisk(log.FlushedOffset, log.Flush);
+            files.GuardDisk(log.FlushedOffset, log.Flush);
             Publish(log);
             Acknowledge(group);
         }
@@ -136,7 +149,7 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
             context.Metrics.Written(context.Time.GetElapsedTime(group[0].QueuedTimestamp));
         }
         QueueUncommitted(group);
-        flusher.Arm(log);
+        files.Flusher.Arm(log);
         return flushesHere;
     }
 
@@ -144,26 +157,26 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
     private void Publish(OpenLog log)
     {
         using FollowUps.Scope scope = FollowUps.Collect();
-        owner.Publish(log);
+        files.Publish(log);
     }
 
     // An acks=all append is done below the high watermark, which waits for the flush if the topic requires that.
     private void Acknowledge(IReadOnlyList<PendingAppend> group)
     {
-        Offset committed = owner.Positions.SignaledHighWatermark;
+        Offset committed = positions.SignaledHighWatermark;
         foreach (PendingAppend append in group)
         {
             if (!append.IsAnswered && (append.Acks != RequiredAcks.All || append.LastOffset < committed))
             {
                 if (append.Acks != RequiredAcks.All)
                 {
-                    flusher.NoteAcknowledged(append.LastOffset + 1);
+                    files.Flusher.NoteAcknowledged(append.LastOffset + 1);
                 }
-                if (append.Acks == RequiredAcks.Leader && owner.Config.IndexesKeys)
+                if (append.Acks == RequiredAcks.Leader && settings.Config.IndexesKeys)
                 {
-                    owner.Keys.NoteAcknowledged(append.LastOffset + 1);
+                    keys.Value.NoteAcknowledged(append.LastOffset + 1);
                 }
-                append.Acknowledge(owner.StartOffset);
+                append.Acknowledge(positions.ReadableStart);
             }
         }
     }
@@ -175,13 +188,13 @@ internal sealed partial class GroupWriter(LogContext context, PartitionLog owner
         {
             if (!append.IsAnswered)
             {
-                owner.Term.Uncommitted.Add(append);
+                term.Uncommitted.Add(append);
                 isAnyLeft = true;
             }
         }
         if (isAnyLeft)
         {
-            owner.SettleCommitted();
+            files.SettleCommitted();
         }
     }
 

@@ -1,8 +1,10 @@
+using StreamCoord.Log.Producers;
+
 namespace StreamCoord.Log.Appending;
 
 /// <summary>The leader epoch in which a log accepts appends, and the appends that wait to be committed.</summary>
 /// <remarks><see cref="Begin"/>, <see cref="Suspend"/> and <see cref="Observe"/> require the log's lock. The rest is thread-safe.</remarks>
-internal sealed class LogTerm
+internal sealed class LogTerm(LogSettings settings)
 {
     // Makes Begin and End update Epoch and Uncommitted together. Held briefly, on any thread; taken after the log's lock.
     private readonly Lock _gate = new();
@@ -19,8 +21,9 @@ internal sealed class LogTerm
     /// <summary>The highest epoch ever stored or started in the log.</summary>
     public LeaderEpoch LastEpoch => new(_lastEpoch);
 
-    /// <inheritdoc cref="PartitionLog.EpochEnded"/>
-    public Action? Ended { get; set; }
+    public bool NeedsEpoch => Epoch == LeaderEpoch.Unknown;
+
+    public TransactionAdmission Transactions { get; } = new();
 
     public UncommittedAppends Uncommitted { get; } = new();
 
@@ -44,7 +47,7 @@ internal sealed class LogTerm
             _epoch = LeaderEpoch.Unknown.Value;
             // Pairs with a reader that registers for the end and then checks the epoch.
             Interlocked.MemoryBarrier();
-            Ended?.Invoke();
+            settings.Owner?.OnEpochEnded();
         }
     }
 

@@ -37,9 +37,9 @@ public sealed class DiscardedRecords
     }
 
     /// <summary>Copies the readable batches from an offset on, durably. Returns the file's path.</summary>
-    internal string Save(PartitionLog log, Offset from, LeaderEpoch epoch, Func<Offset, int, ReplicaRead> read)
+    internal string Save(string logDirectory, Offset from, LeaderEpoch epoch, Func<Offset, int, ReplicaRead> read)
     {
-        string partition = Path.GetRelativePath(_logs, log.Directory).Replace(Path.DirectorySeparatorChar, '.');
+        string partition = Path.GetRelativePath(_logs, logDirectory).Replace(Path.DirectorySeparatorChar, '.');
         string path = Path.Combine(
             Directory,
             string.Create(CultureInfo.InvariantCulture, $"{from.Value:d20}.{partition}.{epoch.Value}.log")

@@ -17,7 +17,9 @@ public sealed record FollowedChange
     /// <summary>The leader's first readable offset. If it is below <see cref="BeginAt"/>, the records between are in the tier.</summary>
     public Offset? ReadableFrom { get; init; }
 
-    /// <summary>The producer state at <see cref="BeginAt"/>, from <see cref="PartitionLog.SnapshotProducersAsync"/>, or null.</summary>
+    /// <summary>
+    /// The producer state at <see cref="BeginAt"/>, from <see cref="Reading.LogLookups.SnapshotProducersAsync"/>, or null.
+    /// </summary>
     public byte[]? Producers { get; init; }
 
     /// <summary>Step 2: truncate the log to this offset; <see cref="Offset.None"/> to skip.</summary>

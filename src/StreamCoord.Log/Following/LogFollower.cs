@@ -1,77 +1,105 @@
+using StreamCoord.Log.Appending;
+using StreamCoord.Log.Reading;
+
 namespace StreamCoord.Log.Following;
 
 /// <summary>Applies a leader's push to a follower's log.</summary>
-/// <remarks>Except for <see cref="FollowAsync"/>, its methods run on an I/O thread and take the log's lock.</remarks>
-internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlusher flusher)
+/// <remarks>The public methods are thread-safe and do not block. The others run on an I/O thread and take the log's lock.</remarks>
+public sealed class LogFollower
 {
-    /// <summary>See <see cref="PartitionLog.FollowAsync"/>.</summary>
+    private readonly LogContext _context;
+    private readonly LogSettings _settings;
+    private readonly LogPositions _positions;
+    private readonly LogTerm _term;
+    private readonly LogFiles _files;
+    private readonly LogReads _reads;
+
+    internal LogFollower(LogContext context, LogSettings settings, LogPositions positions, LogTerm term, LogFiles files, LogReads reads) =>
+        (_context, _settings, _positions, _term, _files, _reads) = (context, settings, positions, term, files, reads);
+
+    /// <summary>
+    /// Applies a leader's push in one step; durable on completion if the change requires a flush. Ends any current term: a follower has no
+    /// epoch of its own and accepts no appends.
+    /// </summary>
+    /// <exception cref="InvalidDataException">A batch is corrupt or does not continue the log. Nothing was changed.</exception>
+    /// <exception cref="IOException">The disk failed and the log was truncated to a known good offset.</exception>
     public Task FollowAsync(FollowedChange change)
     {
-        var work = new PendingFollow(this, change) { Claim = owner.Demand.Follow(change.Batches.Length, change.MustFlush) };
-        owner.Demand.NoteWriter(client: null, change.Batches.Length);
+        var work = new PendingFollow(this, change) { Claim = _files.Demand.Follow(change.Batches.Length, change.MustFlush) };
+        _files.Demand.NoteWriter(client: null, change.Batches.Length);
         bool isPlainAppend = change.BeginAt == Offset.None && change.CutTo == Offset.None;
-        bool isInRound = change.MustFlush && isPlainAppend && owner.FitsRound(change.Batches.Length);
+        bool isInRound = change.MustFlush && isPlainAppend && _files.FitsRound(change.Batches.Length);
         bool isAccepted = isInRound
-            ? context.Io.Rounds.TryPost(work)
-            : context.Io.Appends.TryDefer(work) is not null || context.Io.Appends.TryPost(work);
-        ObjectDisposedException.ThrowIf(!isAccepted, owner);
+            ? _context.Io.Rounds.TryPost(work)
+            : _context.Io.Appends.TryDefer(work) is not null || _context.Io.Appends.TryPost(work);
+        ObjectDisposedException.ThrowIf(!isAccepted, typeof(PartitionLog));
         return work.Applied;
     }
 
+    /// <summary>Saves the records from an offset on as <see cref="DiscardedRecords"/>. Returns the file's path.</summary>
+    /// <param name="from">The first offset that will be truncated.</param>
+    /// <param name="epoch">The epoch of the leader that has other records there.</param>
+    public Task<string> SaveTailAsync(Offset from, LeaderEpoch epoch) =>
+        _context.Io.Reads.RunAsync(() =>
+            _files.KeepOpen(() =>
+                _context.Discarded!.Save(_settings.Directory, Offset.Max(from, _positions.Start), epoch, _reads.ReadForReplica)
+            )
+        );
+
     /// <summary>Applies a change without flushing it. Returns the log end offset.</summary>
-    public Offset Apply(FollowedChange change)
+    internal Offset Apply(FollowedChange change)
     {
         FollowedBatches batches = FollowedBatches.Read(change.Batches);
-        using (owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
-            OpenLog log = owner.EnsureOpen();
+            OpenLog log = _files.EnsureOpen();
             Check(log, change, batches);
-            owner.Term.End(ErrorCode.NotLeaderOrFollower, "This replica is now a follower. Refresh metadata and retry.");
-            owner.Transactions.Clear();
+            _term.End(ErrorCode.NotLeaderOrFollower, "This replica is now a follower. Refresh metadata and retry.");
+            _term.Transactions.Clear();
             log = CutEnd(CutBeginning(log, change), change.CutTo);
             if (log.StartOffset == log.EndOffset && batches.Headers is [var first, ..] && first.LeaderEpoch < log.Epochs.Latest)
             {
                 // The deleted records were not the leader's. Behind them, its batch would look corrupt, because epochs never decrease.
-                log = owner.ResetTo(log.StartOffset, log.ReadableStart, producers: null);
+                log = _files.ResetTo(log.StartOffset, log.ReadableStart, producers: null);
             }
             Append(log, batches);
             if (!change.MustFlush)
             {
-                if (flusher.LimitUnflushed())
+                if (_files.Flusher.LimitUnflushed())
                 {
-                    owner.GuardDisk(log.FlushedOffset, log.Flush);
-                    owner.Publish(log);
+                    _files.GuardDisk(log.FlushedOffset, log.Flush);
+                    _files.Publish(log);
                 }
-                flusher.Arm(log);
+                _files.Flusher.Arm(log);
             }
             return log.EndOffset;
         }
     }
 
     /// <summary>See <see cref="OpenLog.TryShareFlush"/>.</summary>
-    public bool TryShareFlush()
+    internal bool TryShareFlush()
     {
-        using (owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
-            return owner.Current?.TryShareFlush() != false;
+            return _files.Current?.TryShareFlush() != false;
         }
     }
 
     /// <summary>Makes the records below an offset durable.</summary>
     /// <exception cref="IOException">This flush failed, or one since <see cref="Apply"/>.</exception>
-    public void FlushTo(Offset end)
+    internal void FlushTo(Offset end)
     {
-        using (owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
             // Closing a log flushes it.
-            if (owner.Current is { } log)
+            if (_files.Current is { } log)
             {
-                owner.GuardDisk(log.FlushedOffset, log.Flush);
-                owner.Publish(log);
+                _files.GuardDisk(log.FlushedOffset, log.Flush);
+                _files.Publish(log);
             }
-            if (owner.FlushedOffset < end)
+            if (_positions.Flushed < end)
             {
-                throw new IOException($"The log was truncated to offset {owner.EndOffset} before the pushed batches were flushed.");
+                throw new IOException($"The log was truncated to offset {_positions.End} before the pushed batches were flushed.");
             }
         }
     }
@@ -107,9 +135,9 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         // stored, because they may also be committed records that this replica is counted on for.
         if (start > log.EndOffset || (start == log.EndOffset && change.Producers is not null))
         {
-            return owner.ResetTo(start, readable, change.Producers);
+            return _files.ResetTo(start, readable, change.Producers);
         }
-        owner.UnderLock(open => open.SetStartOffsets(readable, start));
+        _files.UnderLock(open => open.SetStartOffsets(readable, start));
         return log;
     }
 
@@ -119,13 +147,13 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         {
             return log;
         }
-        owner.Truncate(end, ErrorCode.NotLeaderOrFollower, "The log was truncated to match the leader.");
-        Offset? damaged = owner.EnsureOpen().DamagedLastBatch;
+        _files.Truncate(end, ErrorCode.NotLeaderOrFollower, "The log was truncated to match the leader.");
+        Offset? damaged = _files.EnsureOpen().DamagedLastBatch;
         if (damaged is { } from)
         {
-            owner.Truncate(from, ErrorCode.NotLeaderOrFollower, "The log was truncated, so that the leader resends a damaged batch.");
+            _files.Truncate(from, ErrorCode.NotLeaderOrFollower, "The log was truncated, so that the leader resends a damaged batch.");
         }
-        log = owner.EnsureOpen();
+        log = _files.EnsureOpen();
         // A damaged batch before the cut can go with it. Appending behind that would pass its absence off as a gap of compaction.
         return log.EndOffset < end && (damaged is not null || log.EndOffset >= log.GapsBelow)
             ? throw new IOException($"The log was truncated to offset {log.EndOffset} instead of {end}, because the next batch is damaged.")
@@ -142,9 +170,9 @@ internal sealed class LogFollower(LogContext context, PartitionLog owner, LogFlu
         {
             log.AllowGapsBelow(gapEnd);
         }
-        owner.GuardDisk(log.EndOffset, () => log.Appender.AppendFollowed(batches, owner.Config));
-        owner.Demand.NoteWritten(batches.Bytes.Length);
-        owner.Term.Observe(batches.Headers[^1].LeaderEpoch);
-        owner.Publish(log);
+        _files.GuardDisk(log.EndOffset, () => log.Appender.AppendFollowed(batches, _settings.Config));
+        _files.Demand.NoteWritten(batches.Bytes.Length);
+        _term.Observe(batches.Headers[^1].LeaderEpoch);
+        _files.Publish(log);
     }
 }

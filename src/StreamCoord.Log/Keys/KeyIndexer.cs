@@ -20,7 +20,10 @@ internal sealed partial class KeyIndexer
     private static readonly TimeSpan RetryPause = TimeSpan.FromSeconds(5);
 
     private readonly LogContext _context;
-    private readonly PartitionLog _owner;
+    private readonly LogSettings _settings;
+    private readonly LogPositions _positions;
+    private readonly LogFiles _files;
+    private readonly LogScanner _scanner;
     private readonly KeyRunKeeper _runs;
     private readonly SerialWork _building;
 
@@ -30,14 +33,15 @@ internal sealed partial class KeyIndexer
     // The end of the index while it is incomplete, otherwise -1. Kept while the log is closed. Volatile.
     private long _builtTo = -1;
 
-    public KeyIndexer(LogContext context, PartitionLog owner)
+    public KeyIndexer(LogContext context, LogSettings settings, LogPositions positions, LogTier tier, LogFiles files, LogScanner scanner)
     {
-        (_context, _owner, _building) = (context, owner, new SerialWork(BuildAsync));
-        _runs = new KeyRunKeeper(context, owner, saved: _building.Request);
+        (_context, _settings, _positions, _files, _scanner) = (context, settings, positions, files, scanner);
+        _building = new SerialWork(BuildAsync);
+        _runs = new KeyRunKeeper(context, settings, positions, tier, files, scanner, saved: _building.Request);
     }
 
     /// <summary>The number of offsets that the index lacks.</summary>
-    public long LagOffsets => Volatile.Read(ref _builtTo) is >= 0 and var end ? Math.Max(_owner.EndOffset.Value - end, 1) : 0;
+    public long LagOffsets => Volatile.Read(ref _builtTo) is >= 0 and var end ? Math.Max(_positions.End.Value - end, 1) : 0;
 
     /// <summary>Why the index cannot be completed, or null.</summary>
     public string? Obstacle => LagOffsets > 0 ? _failure?.Reason : null;
@@ -57,7 +61,7 @@ internal sealed partial class KeyIndexer
     /// <summary>Requests upkeep if retention or compaction has moved, or something is left. Does not open the log.</summary>
     public void Maintain()
     {
-        if (_owner.Config.IndexesKeys && (LagOffsets > 0 || _failure is not null || _runs.HasLogMoved))
+        if (_settings.Config.IndexesKeys && (LagOffsets > 0 || _failure is not null || _runs.HasLogMoved))
         {
             RequestUpkeep();
         }
@@ -66,7 +70,7 @@ internal sealed partial class KeyIndexer
     /// <summary>Returns the index, which may be incomplete. Null if the topic has none, or its files cannot be read.</summary>
     public KeyIndex? Open(OpenLog log)
     {
-        if (!_owner.Config.IndexesKeys)
+        if (!_settings.Config.IndexesKeys)
         {
             log.DropKeys();
             return null;
@@ -109,11 +113,11 @@ internal sealed partial class KeyIndexer
     /// <summary>Deletes a damaged run, so that it is built again. Takes the log's lock.</summary>
     public void Repair(DamagedRunException damage)
     {
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
-            if (_owner.Current is { Keys: { } index } log && index.Runs.Any(run => run.Path == damage.Path))
+            if (_files.Current is { Keys: { } index } log && index.Runs.Any(run => run.Path == damage.Path))
             {
-                LogDamaged(_context.Logger, _owner.Label, damage.Path, damage.InnerException);
+                LogDamaged(_context.Logger, _settings.Label, damage.Path, damage.InnerException);
                 log.DropKeys();
                 _context.Disk.Delete(damage.Path);
                 RequestUpkeep();
@@ -159,7 +163,7 @@ internal sealed partial class KeyIndexer
         }
         while (index.End < log.EndOffset)
         {
-            ReadOutcome read = LogReader.Read(log, index.End, log.EndOffset, LogScan.PieceBytes, _owner.Config);
+            ReadOutcome read = LogReader.Read(log, index.End, log.EndOffset, LogScan.PieceBytes, _settings.Config);
             using RecordData data = read.Data;
             if (
                 read.Damage is not null
@@ -243,21 +247,21 @@ internal sealed partial class KeyIndexer
     // Returns the next step, or null. Merges come first, so that a long build does not leave thousands of runs.
     private Func<Task>? FindWork()
     {
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
             // A log must not be recovered before its replica has set the commit limit.
-            if (_context.Keys.IsStopping || !_owner.IsRecovered)
+            if (_context.Keys.IsStopping || !_files.IsRecovered)
             {
                 return null;
             }
-            if (!_owner.Config.IndexesKeys)
+            if (!_settings.Config.IndexesKeys)
             {
                 // Maintenance deletes the files, because it runs only with the topic's real configuration.
-                _owner.Current?.DropKeys();
-                _owner.UnchangedSegments = null;
+                _files.Current?.DropKeys();
+                _files.UnchangedSegments = null;
                 return null;
             }
-            OpenLog log = _owner.EnsureOpen();
+            OpenLog log = _files.EnsureOpen();
             KeyIndex index = log.Keys ?? Open(log) ?? throw new IOException(_failure?.Reason);
             if (_runs.FindMerge(index) is { } merge)
             {
@@ -274,13 +278,13 @@ internal sealed partial class KeyIndexer
 
     private async Task ExtendAsync(KeyIndex index, Offset from)
     {
-        Offset end = _owner.EndOffset;
-        LogScan piece = await LogScan.ReadAsync(_owner, from).ConfigureAwait(false);
+        Offset end = _positions.End;
+        LogScan piece = await _scanner.ReadAsync(from).ConfigureAwait(false);
         using RecordData data = piece.Data;
         await _context
             .Io.Keys.RunAsync(() =>
             {
-                using (_owner.Writer.Enter())
+                using (_files.Writer.Enter())
                 {
                     ObjectDisposedException.ThrowIf(index.IsDisposed, index);
                     _failure = null;
@@ -297,7 +301,7 @@ internal sealed partial class KeyIndexer
     {
         if (_failure?.Reason != failure.Message && failure is not DamagedRunException)
         {
-            LogFailed(_context.Logger, _owner.Label, failure.Message);
+            LogFailed(_context.Logger, _settings.Label, failure.Message);
         }
         _failure = new Failure(failure.Message, _context.Time.GetTimestamp());
     }

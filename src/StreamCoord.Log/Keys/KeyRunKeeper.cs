@@ -1,5 +1,6 @@
 using StreamCoord.Log.Scheduling;
 using StreamCoord.Log.Space;
+using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Keys;
@@ -15,7 +16,13 @@ internal sealed class KeyRunKeeper
     private const long UnsavedBytesMax = 1024 * 1024;
 
     private readonly LogContext _context;
-    private readonly PartitionLog _owner;
+    private readonly LogSettings _settings;
+    private readonly LogPositions _positions;
+    private readonly LogTier _tier;
+    private readonly LogFiles _files;
+    private readonly LogScanner _scanner;
+
+    // Called when a run was added.
     private readonly Action _saved;
 
     // Saves have their own line of work, so that memory is released during a long merge.
@@ -27,11 +34,19 @@ internal sealed class KeyRunKeeper
     // The log's offsets when no merge was due. Written under the log's lock; any thread may read it.
     private volatile Marks? _tidyAt;
 
-    /// <param name="context">The silo's services.</param>
-    /// <param name="owner">The log.</param>
-    /// <param name="saved">Called when a run was added.</param>
-    public KeyRunKeeper(LogContext context, PartitionLog owner, Action saved) =>
-        (_context, _owner, _saved, _saving) = (context, owner, saved, new SerialWork(SaveFullTablesAsync));
+    public KeyRunKeeper(
+        LogContext context,
+        LogSettings settings,
+        LogPositions positions,
+        LogTier tier,
+        LogFiles files,
+        LogScanner scanner,
+        Action saved
+    )
+    {
+        (_context, _settings, _positions, _tier, _files, _scanner) = (context, settings, positions, tier, files, scanner);
+        (_saved, _saving) = (saved, new SerialWork(SaveFullTablesAsync));
+    }
 
     public Task Idle => _saving.Idle;
 
@@ -56,7 +71,7 @@ internal sealed class KeyRunKeeper
     public void SaveAll(KeyIndex index)
     {
         index.EndTable(UnsavedBytesMax);
-        while (index.FullTable is { } table && table.To <= _owner.HighWatermark && _context.Space.Level < DiskLevel.Full)
+        while (index.FullTable is { } table && table.To <= _positions.HighWatermark && _context.Space.Level < DiskLevel.Full)
         {
             Save(index, table);
         }
@@ -84,8 +99,8 @@ internal sealed class KeyRunKeeper
 
     private Marks ReadMarks() =>
         new(
-            _owner.StartOffset,
-            Offset.Max(_owner.Positions.CleanedTo, new Offset(_owner.IsTiered ? _owner.Remote.Known?.CleanedTo ?? 0 : 0))
+            _positions.ReadableStart,
+            Offset.Max(_positions.CleanedTo, new Offset(_tier.IsTiered ? _tier.Remote.Known?.CleanedTo ?? 0 : 0))
         );
 
     private async Task SaveFullTablesAsync()
@@ -114,16 +129,16 @@ internal sealed class KeyRunKeeper
     {
         KeyIndex? index;
         KeyTable? table;
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
-            (index, table) = (_owner.Current?.Keys, _owner.Current?.Keys?.FullTable);
+            (index, table) = (_files.Current?.Keys, _files.Current?.Keys?.FullTable);
             if (index is null || table is null)
             {
                 return null;
             }
             // A run has only committed records, so that a follower's truncation does not cost it a large, merged one.
-            Task moved = _owner.Positions.WaitAsync(CancellationToken.None);
-            if (table.To > _owner.HighWatermark)
+            Task moved = _positions.WaitAsync(CancellationToken.None);
+            if (table.To > _positions.HighWatermark)
             {
                 return Task.WhenAny(moved, index.Disposed);
             }
@@ -142,7 +157,7 @@ internal sealed class KeyRunKeeper
         using KeyRunWriter writer = BeginRun(index);
         table.WriteTo(writer);
         writer.Finish(new KeyRunScope(table.From, table.To, index.Log.Epochs.EpochOf(table.To + -1), Offset.Zero));
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
             ObjectDisposedException.ThrowIf(index.IsDisposed, index);
             index.ReplaceFullTable(writer.Publish());
@@ -154,18 +169,18 @@ internal sealed class KeyRunKeeper
         OffsetSketch? kept = merge.PruneTo is null ? null : new OffsetSketch(merge.Runs.Sum(run => run.Count));
         for (Offset from = start; kept is not null && from < merge.PruneTo; )
         {
-            ObjectDisposedException.ThrowIf(index.IsDisposed || _owner.UseIfOpen() is null, index);
-            LogScan piece = await LogScan.ReadAsync(_owner, from).ConfigureAwait(false);
+            ObjectDisposedException.ThrowIf(index.IsDisposed || _files.UseIfOpen() is null, index);
+            LogScan piece = await _scanner.ReadAsync(from).ConfigureAwait(false);
             using RecordData data = piece.Data;
             await _context.Io.Keys.RunAsync(() => kept.Add(data.Bytes.Span)).ConfigureAwait(false);
             from = piece.Next;
         }
-        await _context.Io.Keys.RunAsync(() => _owner.KeepOpen(() => Merge(index, merge, start, kept))).ConfigureAwait(false);
+        await _context.Io.Keys.RunAsync(() => _files.KeepOpen(() => Merge(index, merge, start, kept))).ConfigureAwait(false);
     }
 
     private bool Merge(KeyIndex index, KeyRunMerge merge, Offset start, OffsetSketch? kept)
     {
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
             ObjectDisposedException.ThrowIf(index.IsDisposed, index);
             Array.ForEach(merge.Runs, run => run.Acquire());
@@ -174,7 +189,7 @@ internal sealed class KeyRunKeeper
         {
             using KeyRunWriter writer = BeginRun(index);
             merge.Write(writer, start, kept);
-            using (_owner.Writer.Enter())
+            using (_files.Writer.Enter())
             {
                 ObjectDisposedException.ThrowIf(index.IsDisposed, index);
                 Replace(index, merge.Runs, writer.Publish());
@@ -200,10 +215,10 @@ internal sealed class KeyRunKeeper
     // Under the lock, so that no file is created while the directory is deleted.
     private KeyRunWriter BeginRun(KeyIndex index)
     {
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
             ObjectDisposedException.ThrowIf(index.IsDisposed, index);
-            _context.Disk.CreateDirectory(_owner.Directory);
+            _context.Disk.CreateDirectory(_settings.Directory);
             return new KeyRunWriter(_context.Disk, index.Log.PathOf(_context.Keys.NextTemporaryName()), index);
         }
     }

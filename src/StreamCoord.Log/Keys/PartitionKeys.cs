@@ -1,4 +1,5 @@
 using StreamCoord.Log.Producers;
+using StreamCoord.Log.Reading;
 using StreamCoord.Log.Tiering;
 using StreamCoord.Partitions;
 
@@ -8,7 +9,11 @@ namespace StreamCoord.Log.Keys;
 public sealed class PartitionKeys
 {
     private readonly LogContext _context;
-    private readonly PartitionLog _owner;
+    private readonly LogPositions _positions;
+    private readonly LogHealth _health;
+    private readonly LogTier _tier;
+    private readonly LogFiles _files;
+    private readonly LogReads _reads;
 
     // The offset after the last append that was acknowledged before its commit. Written by the log writer; volatile.
     private long _acknowledgedEnd;
@@ -16,13 +21,27 @@ public sealed class PartitionKeys
     // The downloads for conditions, of which one set runs at a time. Used under the log's lock.
     private Task _downloading = Task.CompletedTask;
 
-    internal PartitionKeys(LogContext context, PartitionLog owner) =>
-        (_context, _owner, Indexer) = (context, owner, new KeyIndexer(context, owner));
+    internal PartitionKeys(
+        LogContext context,
+        LogSettings settings,
+        LogPositions positions,
+        LogHealth health,
+        LogTier tier,
+        LogFiles files,
+        LogReads reads
+    )
+    {
+        (_context, _positions, _health, _tier, _files, _reads) = (context, positions, health, tier, files, reads);
+        Indexer = new KeyIndexer(context, settings, positions, tier, files, new LogScanner(positions, tier, reads));
+        Conditions = new ConditionCheck(context, health, this);
+    }
 
     /// <summary>Why the index cannot be completed, or null. Memory only.</summary>
     public string? Obstacle => Indexer.Obstacle;
 
     internal KeyIndexer Indexer { get; }
+
+    internal ConditionCheck Conditions { get; }
 
     /// <summary>
     /// Answers a request from the committed records, once all acknowledged ones are committed. It also returns the undecided transactions
@@ -36,14 +55,14 @@ public sealed class PartitionKeys
     )
     {
         var acknowledged = new Offset(Volatile.Read(ref _acknowledgedEnd));
-        while (Offset.Min(acknowledged, _owner.EndOffset) is var end && _owner.HighWatermark < end)
+        while (Offset.Min(acknowledged, _positions.End) is var end && _positions.HighWatermark < end)
         {
-            await _owner.WaitForRecordsAsync(end + -1, cancellationToken).ConfigureAwait(false);
+            await _reads.WaitForRecordsAsync(end + -1, cancellationToken).ConfigureAwait(false);
         }
         _context.Metrics.KeysRead(request.Queries.Count);
         while (true)
         {
-            using var read = new KeysRead(_owner, request);
+            using var read = new KeysRead(_context, _positions, _health, request);
             if (await CompleteAsync(read).ConfigureAwait(false) is { } refusal)
             {
                 return (refusal, []);
@@ -57,14 +76,14 @@ public sealed class PartitionKeys
 
     /// <summary>True once the transaction's marker is committed. Memory only.</summary>
     public bool IsDecided(UndecidedTransaction transaction) =>
-        !_owner.Positions.ReadCommitted().Undecided.Any(undecided => undecided.From == transaction.From);
+        !_positions.ReadCommitted().Undecided.Any(undecided => undecided.From == transaction.From);
 
     /// <summary>Completes when <see cref="IsDecided"/> is true.</summary>
     public async Task WaitUntilDecidedAsync(UndecidedTransaction transaction, CancellationToken cancellationToken)
     {
-        while (_owner.HighWatermark is var seen && !IsDecided(transaction))
+        while (_positions.HighWatermark is var seen && !IsDecided(transaction))
         {
-            await _owner.WaitForRecordsAsync(seen, cancellationToken).ConfigureAwait(false);
+            await _reads.WaitForRecordsAsync(seen, cancellationToken).ConfigureAwait(false);
         }
     }
 
@@ -72,9 +91,9 @@ public sealed class PartitionKeys
     public Task<KeyIndexDescription> DescribeAsync() =>
         _context.Io.Reads.RunAsync(() =>
         {
-            using (_owner.Writer.Enter())
+            using (_files.Writer.Enter())
             {
-                KeyIndex? index = Indexer.Open(_owner.EnsureOpen());
+                KeyIndex? index = Indexer.Open(_files.EnsureOpen());
                 long sizeBytes = index?.Runs.Sum(run => run.SizeBytes) ?? 0;
                 return new KeyIndexDescription(ErrorCode.None, Obstacle, Indexer.LagOffsets, index?.CountEntries() ?? 0, sizeBytes);
             }
@@ -103,7 +122,7 @@ public sealed class PartitionKeys
 
         async Task ReadLastAsync(ReadOnlyMemory<byte> key)
         {
-            using var read = new KeysRead(_owner, new KeysRequest([KeyQuery.Latest(key)])) { IsUnbounded = true };
+            using var read = new KeysRead(_context, _positions, _health, new KeysRequest([KeyQuery.Latest(key)])) { IsUnbounded = true };
             await CompleteAsync(read).ConfigureAwait(false);
         }
     }
@@ -119,7 +138,7 @@ public sealed class PartitionKeys
                 return refusal;
             }
             Offset offset = read.Cursor!.Candidate;
-            RemoteRead remote = await _owner.Remote.ReadAsync(offset, offset + 1, maxBytes: 1, int.MaxValue).ConfigureAwait(false);
+            RemoteRead remote = await _tier.Remote.ReadAsync(offset, offset + 1, maxBytes: 1, int.MaxValue).ConfigureAwait(false);
             if (remote.Error is not (ErrorCode.None or ErrorCode.OffsetOutOfRange))
             {
                 return KeysReply.Refused(remote.Error, remote.Message!);
@@ -159,13 +178,13 @@ public sealed class PartitionKeys
     // Avoids the log's lock, which the writer holds while it flushes.
     private KeyIndex? FindIndex()
     {
-        if (_owner.UseIfOpen()?.Keys is { IsComplete: true, IsDisposed: false } ready)
+        if (_files.UseIfOpen()?.Keys is { IsComplete: true, IsDisposed: false } ready)
         {
             return ready;
         }
-        using (_owner.Writer.Enter())
+        using (_files.Writer.Enter())
         {
-            return Indexer.Open(_owner.EnsureOpen());
+            return Indexer.Open(_files.EnsureOpen());
         }
     }
 }

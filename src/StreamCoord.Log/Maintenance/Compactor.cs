@@ -15,14 +15,14 @@ namespace StreamCoord.Log.Maintenance;
 /// One instance per pass, whose steps run on the maintenance thread. Between two of them, retention may delete the oldest segments. Never
 /// rewrites a corrupt segment, or one that would stay as it is. The pass can be abandoned after any step.
 /// </remarks>
-internal sealed partial class Compactor(LogContext context, PartitionLog owner, OpenLog log, LogConfig config, CompactionPlan plan)
+internal sealed partial class Compactor(LogContext context, LogFiles files, OpenLog log, LogConfig config, CompactionPlan plan)
 {
     private readonly int _stepBytes = context.Options.CompactionStepBytes;
     private readonly BatchCleaner _cleaner = new(config, context.Options.EffectiveCompactionKeysMax, context.Now)
     {
-        TombstonesStayFrom = owner.IsReplicaAway?.Invoke() == true ? Offset.Zero : new(long.MaxValue),
+        TombstonesStayFrom = log.Settings.Owner?.IsReplicaAway == true ? Offset.Zero : new(long.MaxValue),
         CleanedTo = plan.DirtyFrom,
-        KeptMsMin = owner.KeepsTombstones?.Invoke() == true ? long.MaxValue : owner.FindUnnoticedLagMs?.Invoke() ?? 0,
+        KeptMsMin = log.Settings.Owner?.KeepsTombstones == true ? long.MaxValue : log.Settings.Owner?.UnnoticedLagMs ?? 0,
     };
 
     // The map has the keys below this offset.
@@ -60,7 +60,7 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
         {
             yield return usedBytes;
         }
-        if (owner.TryUnderLock(log, () => log.SetCleanedTo(_mappedTo)))
+        if (files.TryUnderLock(log, () => log.SetCleanedTo(_mappedTo)))
         {
             HasCaughtUp = _mappedTo >= plan.Candidates[^1].NextOffset;
             LogCompacted(context.Logger, log.Directory, plan.DirtyFrom, _mappedTo, bytesBefore, log.SizeBytes);
@@ -107,7 +107,7 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
     private HashSet<Offset> FindIndispensable()
     {
         HashSet<Offset> last = [plan.Candidates[^1].NextOffset + -1];
-        owner.TryUnderLock(log, () =>
+        files.TryUnderLock(log, () =>
         {
             foreach (ProducerEntry entry in log.Producers.Producers.Values.Where(entry => entry.Batches.Count > 0))
             {
@@ -168,7 +168,7 @@ internal sealed partial class Compactor(LogContext context, PartitionLog owner, 
             // On a follower, a gap can lie between the group's last batch and the next segment.
             Offset next = log.SegmentsFrom(group[^1].BaseOffset)[1].BaseOffset;
             var merged = Segment.Finished(context.Disk, log.Directory, group[0].BaseOffset, file.SizeBytes, next);
-            owner.TryUnderLock(log, () =>
+            files.TryUnderLock(log, () =>
             {
                 replaced.Hold(group);
                 isSwapping = true;

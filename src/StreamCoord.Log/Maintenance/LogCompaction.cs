@@ -2,6 +2,7 @@ using StreamCoord.Clocks;
 using StreamCoord.Log.Segments;
 using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Log.Maintenance;
 
@@ -9,17 +10,26 @@ namespace StreamCoord.Log.Maintenance;
 /// One turn of a log at compaction: plans a pass, and runs it in short steps. The maintenance thread does other work between the steps and
 /// while they are throttled, so retention never waits for a pass. Used once, and only one for each log at a time.
 /// </summary>
-internal sealed class LogCompaction(LogContext context, PartitionLog owner, RecordHolds holds, long passBytesMax)
+internal sealed class LogCompaction(
+    LogContext context,
+    LogSettings settings,
+    LogPositions positions,
+    LogTier tier,
+    LogFiles files,
+    LogMaintenance maintenance,
+    RecordHolds holds,
+    long passBytesMax
+)
 {
     private readonly ClockReading _now = context.Now;
-    private readonly LogConfig _config = owner.Config;
+    private readonly LogConfig _config = settings.Config;
 
     // Only the steps use these two, one after the other.
     private OpenLog? _log;
     private CompactionOutcome _outcome = CompactionOutcome.Behind;
 
     // Compacting a tiered log here could drop a tombstone whose key is still in the tier.
-    private bool CompactsHere => owner.Config.Compacts && !owner.IsTiered && !owner.IsRemote(owner.StartOffset);
+    private bool CompactsHere => settings.Config.Compacts && !tier.IsTiered && !tier.IsRemote(positions.ReadableStart);
 
     /// <summary>After a disk failure, logs it and leaves the work to the next turn.</summary>
     public async Task<CompactionOutcome> RunAsync()
@@ -49,7 +59,7 @@ internal sealed class LogCompaction(LogContext context, PartitionLog owner, Reco
         }
         catch (IOException exception)
         {
-            LogMaintenance.LogFailed(context.Logger, exception, DiskErrors.Describe(exception));
+            LogRetention.LogFailed(context.Logger, exception, DiskErrors.Describe(exception));
         }
         catch (ObjectDisposedException) when (_log is { IsReleased: true })
         {
@@ -61,31 +71,31 @@ internal sealed class LogCompaction(LogContext context, PartitionLog owner, Reco
     // Yields the bytes that each step has read and written.
     private IEnumerable<long> ListSteps()
     {
-        using PartitionLog.OpenHold hold = owner.HoldOpen(closesAfterwards: !owner.IsOpen);
-        if (LacksRoom(owner.EnsureOpen()))
+        using LogFiles.OpenHold hold = files.HoldOpen(closesAfterwards: !files.IsOpen);
+        if (LacksRoom(files.EnsureOpen()))
         {
             yield break;
         }
-        owner.UnderLock(RollOverdue);
-        (OpenLog log, Offset end) = (_log = owner.EnsureOpen(), owner.EndOffset);
+        files.UnderLock(RollOverdue);
+        (OpenLog log, Offset end) = (_log = files.EnsureOpen(), positions.End);
         // Opening the log has shown where its records start.
-        (CompactionPlan? plan, long dueInMs, bool anchors) = CompactsHere ? Plan(log) : (null, long.MaxValue, owner.IsAnchored);
+        (CompactionPlan? plan, long dueInMs, bool anchors) = CompactsHere ? Plan(log) : (null, long.MaxValue, maintenance.IsAnchored);
         // After the plan, because a backup that begins later also has every record that replaces another in this pass.
-        if (plan is not null && (owner.BackupNeedsFrom is not null || plan.SizeBytes > passBytesMax))
+        if (plan is not null && (maintenance.BackupNeedsFrom is not null || plan.SizeBytes > passBytesMax))
         {
             _outcome = plan.SizeBytes > passBytesMax ? CompactionOutcome.TooLarge : CompactionOutcome.Behind;
             yield break;
         }
-        Compactor? pass = plan is null ? null : new Compactor(context, owner, log, _config, plan);
-        owner.History.NotePass(plan?.Candidates.Max(segment => segment.MaxTimestampMs) ?? -1, _config, _now);
+        Compactor? pass = plan is null ? null : new Compactor(context, files, log, _config, plan);
+        maintenance.History.NotePass(plan?.Candidates.Max(segment => segment.MaxTimestampMs) ?? -1, _config, _now);
         foreach (long usedBytes in pass?.ListSteps() ?? [])
         {
             yield return usedBytes;
         }
         _outcome = pass is { HasCaughtUp: false } ? CompactionOutcome.Behind : CompactionOutcome.CaughtUp;
         // One complete pass must do, because a damaged segment is never rewritten.
-        owner.IsAnchored = anchors;
-        owner.LastLook = new CompactionLook(
+        maintenance.IsAnchored = anchors;
+        maintenance.LastLook = new CompactionLook(
             end,
             _config,
             dueInMs > long.MaxValue - _now.SteadyMs ? long.MaxValue : _now.SteadyMs + dueInMs
@@ -98,18 +108,27 @@ internal sealed class LogCompaction(LogContext context, PartitionLog owner, Reco
 
     private (CompactionPlan? Plan, long DueInMs, bool Anchors) Plan(OpenLog log)
     {
-        LogMaintenance.LearnTimes(log, _config);
+        LogRetention.LearnTimes(log, _config);
         Segment[] dirty = [.. log.Segments.SkipLast(1).Where(segment => segment.NextOffset > log.CleanedTo)];
         if (_config.MaxCompactionLagMs < long.MaxValue)
         {
             Array.ForEach(dirty, segment => segment.EnsureFirstTimestamp());
         }
         (int released, HeldRange held) = holds.Release([.. dirty.Select(segment => (segment.NextOffset, (long)segment.SizeBytes))]);
-        owner.Held.NoteUncompacted(held);
-        Offset limit = Offset.Min(owner.LastStableOffset, owner.CompactionLimit);
+        maintenance.Held.NoteUncompacted(held);
+        Offset limit = Offset.Min(positions.LastStable, maintenance.CompactionLimit);
         limit = released < dirty.Length ? Offset.Min(limit, dirty[released].BaseOffset) : limit;
-        Segment? outdated = owner.IsAnchored ? null : log.Segments.SkipLast(1).LastOrDefault(each => Compactor.LacksAnchors(log, each));
-        CompactionPlan? plan = CompactionPlan.Make(log.Segments, log.CleanedTo, (limit, owner.History.BytesMax), outdated, _config, _now);
+        Segment? outdated = maintenance.IsAnchored
+            ? null
+            : log.Segments.SkipLast(1).LastOrDefault(each => Compactor.LacksAnchors(log, each));
+        CompactionPlan? plan = CompactionPlan.Make(
+            log.Segments,
+            log.CleanedTo,
+            (limit, maintenance.History.BytesMax),
+            outdated,
+            _config,
+            _now
+        );
         bool anchors = outdated is null || plan?.Candidates.Contains(outdated) == true;
         // A pass may leave something for the next one.
         return (plan, plan is null ? CompactionPlan.DueInMs(log.Segments, log.CleanedTo, limit, _config, _now) : 0, anchors);

@@ -1,232 +1,217 @@
-using Microsoft.Extensions.Logging;
-using StreamCoord.Clocks;
 using StreamCoord.Log.Keys;
-using StreamCoord.Log.Segments;
-using StreamCoord.Log.Space;
 using StreamCoord.Log.Storage;
+using StreamCoord.Log.Tiering;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Log.Maintenance;
 
 /// <summary>
-/// One round of log maintenance: file deletion, producer expiration and retention. Runs on the maintenance thread, where it may come
-/// between two steps of the log's <see cref="LogCompaction"/>.
+/// Removes a log's old records: by retention, by compaction, or because its start offset is raised. It also has the limits that others put
+/// on that. Thread-safe; does not block.
 /// </summary>
-internal sealed partial class LogMaintenance(LogContext context, PartitionLog owner, RecordHolds holds)
+public sealed class LogMaintenance
 {
-    private readonly ClockReading _now = context.Now;
-    private readonly LogConfig _config = owner.Config;
-    private readonly bool _isDiskFull = context.Space.Level >= DiskLevel.Full;
+    private readonly LogContext _context;
+    private readonly LogSettings _settings;
+    private readonly LogPositions _positions;
+    private readonly LogTier _tier;
+    private readonly LogFiles _files;
+    private readonly Lazy<PartitionKeys> _keys;
 
-    /// <summary>Runs the tasks that are due. After a disk failure, logs it and leaves the work to the next round.</summary>
-    public void Run()
+    // The value of CompactionLimit; unlimited by default. Accessed atomically from any thread.
+    private long _compactionLimit = long.MaxValue;
+
+    // The value of ExpiresBelow. Volatile.
+    private long _expiresBelow;
+
+    // Completes when the last turn at compaction that was asked for has ended. Replaced atomically.
+    private Task _compacting = Task.CompletedTask;
+
+    // The last compaction check, or null. Written by the maintenance thread; any thread may read it.
+    private volatile CompactionLook? _lastLook;
+
+    internal LogMaintenance(
+        LogContext context,
+        LogSettings settings,
+        LogPositions positions,
+        LogTier tier,
+        LogFiles files,
+        Lazy<PartitionKeys> keys
+    ) => (_context, _settings, _positions, _tier, _files, _keys) = (context, settings, positions, tier, files, keys);
+
+    /// <summary>
+    /// Compaction skips records at or above this offset, because a replica of the state stored in this log may need to replay every record
+    /// from here.
+    /// </summary>
+    public Offset CompactionLimit
     {
-        if (!_config.Compacts)
-        {
-            owner.Held.NoteUncompacted(HeldRange.None);
-        }
-        if (IsNothingDue())
-        {
-            return;
-        }
+        get => new(Interlocked.Read(ref _compactionLimit));
+        set => Interlocked.Exchange(ref _compactionLimit, value.Value);
+    }
+
+    /// <summary>A mirrored log has no retention of its own, except below this offset. Only the leader's mirror sets it.</summary>
+    public Offset ExpiresBelow
+    {
+        get => new(Volatile.Read(ref _expiresBelow));
+        set => Volatile.Write(ref _expiresBelow, value.Value);
+    }
+
+    /// <summary>Bounds what <c>min.compaction.lag.ms</c> keeps.</summary>
+    public HistoryLimit History => field ?? Interlocked.CompareExchange(ref field, new HistoryLimit(), null) ?? field;
+
+    /// <summary>The bytes that retention or compaction last kept because of <see cref="RecordHolds"/>.</summary>
+    public long HeldSizeBytes => Held.Total;
+
+    /// <summary>Set while a reader has reached its limit, and wants producers refused rather than its records deleted.</summary>
+    public HoldRefusal? Refusal => Held.Refusal;
+
+    /// <summary>
+    /// Whether compaction may be due: since the last check, the log grew, its configuration changed, or records reached a lag limit. Does
+    /// not open the log.
+    /// </summary>
+    public bool MayNeedCompaction =>
+        _settings.Config.Compacts && !_tier.IsTiered && _lastLook?.Holds(_positions.End, _settings.Config, _context.Now.SteadyMs) != true;
+
+    /// <inheritdoc cref="LogManager.FindHolds"/>
+    internal Func<Task<RecordHolds>>? FindHolds { get; init; }
+
+    internal HeldBytes Held { get; } = new();
+
+    /// <summary>The first offset that a running backup has yet to copy, or null.</summary>
+    internal Offset? BackupNeedsFrom => _context.Pause.FindNeeded(_settings.Key);
+
+    /// <summary>True once this process has found anchors in the segments, or begun to add them. Maintenance thread only.</summary>
+    internal bool IsAnchored { get; set; }
+
+    internal CompactionLook LastLook
+    {
+        set => _lastLook = value;
+    }
+
+    /// <summary>Returns the readers that still need records of this log.</summary>
+    public Task<RecordHolds> FindHoldsAsync() => FindHolds?.Invoke() ?? Task.FromResult(RecordHolds.None);
+
+    /// <summary>Runs retention and compaction if they are due.</summary>
+    public async Task MaintainAsync()
+    {
+        await RetainAsync();
+        await CompactAsync();
+    }
+
+    /// <summary>Runs retention if it is due. Does not wait for a compaction.</summary>
+    public async Task RetainAsync()
+    {
+        RecordHolds holds = await FindHoldsAsync();
+        // What compaction waits for may have ended without a change of the log.
+        _lastLook = null;
+        await UnlessRemovedAsync(() =>
+            _context.Io.Maintenance.RunAsync(() => new LogRetention(_context, _settings, _positions, _tier, _files, this, holds).Run())
+        );
+    }
+
+    /// <summary>Runs one pass of compaction if that is due, unless its segments have more than so many bytes.</summary>
+    public async Task<CompactionOutcome> CompactAsync(long passBytesMax = long.MaxValue)
+    {
+        var turn = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        await Interlocked.Exchange(ref _compacting, turn.Task);
         try
         {
-            using PartitionLog.OpenHold hold = owner.HoldOpen(closesAfterwards: !owner.IsOpen);
-            Run(owner.EnsureOpen());
+            CompactionOutcome outcome = CompactionOutcome.CaughtUp;
+            if (_settings.Config.Compacts)
+            {
+                var compaction = new LogCompaction(
+                    _context,
+                    _settings,
+                    _positions,
+                    _tier,
+                    _files,
+                    this,
+                    await FindHoldsAsync(),
+                    passBytesMax
+                );
+                await UnlessRemovedAsync(async () => outcome = await compaction.RunAsync());
+            }
+            return outcome;
         }
-        catch (IOException exception)
+        finally
         {
-            LogFailed(context.Logger, exception, DiskErrors.Describe(exception));
+            turn.SetResult();
         }
     }
 
-    /// <summary>Loads the largest timestamps of the finished segments.</summary>
-    public static void LearnTimes(OpenLog log, LogConfig config)
-    {
-        foreach (Segment segment in log.Segments.SkipLast(1))
-        {
-            if (segment.MaxTimestampMs < 0 && segment.TryAcquire())
+    /// <summary>Rolls the active segment so that it can be compacted. No effect if it is empty.</summary>
+    public Task RollAsync() => _context.Io.Appends.RunAsync(_files.Demand.Prompt, () => _files.UnderLock(log =>
             {
-                try
+                if (log.Segments.Length > 0)
                 {
-                    segment.EnsureSealed(config.IndexIntervalBytes);
+                    _files.GuardDisk(log.FlushedOffset, log.Roll);
                 }
-                finally
+            }));
+
+    /// <summary>Durably raises the start offset, to the high watermark for <see cref="Offset.None"/>.</summary>
+    public Task<DeleteRecordsReply> DeleteRecordsAsync(Offset before) =>
+        _context.Io.Appends.RunAsync(_files.Demand.Prompt, () => DeleteRecords(before));
+
+    /// <summary>Raises the start offset to the leader's, capped at the high watermark. Never lowers it.</summary>
+    /// <exception cref="IOException">The disk failed.</exception>
+    public Task RaiseStartOffsetAsync(Offset start) => _context.Io.Appends.RunAsync(_files.Demand.Prompt, () =>
+        {
+            using (_files.Writer.Enter())
+            {
+                OpenLog log = _files.EnsureOpen();
+                Offset target = Offset.Min(start, _positions.HighWatermark);
+                if (target > log.ReadableStart)
                 {
-                    segment.Release();
+                    RaiseStart(target);
                 }
             }
-        }
-    }
+        });
 
-    [LoggerMessage(LogEvents.MaintenanceFailed, LogLevel.Error, "Log maintenance failed and will be retried: {Reason}")]
-    public static partial void LogFailed(ILogger logger, Exception exception, string reason);
-
-    private void Run(OpenLog log)
+    private DeleteRecordsReply DeleteRecords(Offset before)
     {
-        // Limits how long pages that another process has reloaded or changed are trusted.
-        Array.ForEach(log.Segments, segment => segment.Validated.Clear());
-        bool hasDeletedFiles = RemoveDeletedFiles(log);
-        owner.UnderLock(open => open.Producers.Expire(context.Options.ProducerIdExpirationMs, _now));
-        LearnTimes(log, _config);
-        Segment[] covered = [];
-        owner.UnderLock(open => covered = ApplyRetention(open, hasDeletedFiles, mayDefer: true));
-        if (covered.Length > 0)
+        using (_files.Writer.Enter())
         {
-            Array.ForEach(covered, context.Disk.PrepareRemoval);
-            // That can take seconds, in which the retention may have been raised.
-            if (!ReferenceEquals(owner.Config, _config))
+            OpenLog log = _files.EnsureOpen();
+            Offset target = before == Offset.None ? _positions.HighWatermark : before;
+            if (target < Offset.Zero || target > _positions.HighWatermark)
             {
-                return;
+                return new DeleteRecordsReply(
+                    ErrorCode.OffsetOutOfRange,
+                    $"Offset {before} is not in the log, which holds offsets {log.ReadableStart} up to {_positions.HighWatermark}.",
+                    log.ReadableStart
+                );
             }
-            owner.UnderLock(open => ApplyRetention(open, hasDeletedFiles, mayDefer: false));
-        }
-        if (_isDiskFull)
-        {
-            RemoveDeletedFiles(log);
-        }
-    }
-
-    // Decides from memory, so that idle logs are not opened in every round.
-    private bool IsNothingDue()
-    {
-        using (owner.Writer.Enter())
-        {
-            return !owner.IsOpen && owner.UnchangedSegments is { } segments && CountDue(segments).Count == 0;
-        }
-    }
-
-    // Returns whether there were any, including those whose delay has not elapsed.
-    private bool RemoveDeletedFiles(OpenLog log)
-    {
-        bool hasAny = false;
-        foreach (DiskEntry entry in context.Disk.List(log.Directory))
-        {
-            bool isDeleted = SegmentFileName.TryParseDeleted(entry.Name, out long sinceMs);
-            if (isDeleted && _isDiskFull)
+            try
             {
-                // The space is needed now. Unlike shrinking, this does not disturb readers that still have the file open.
-                context.Disk.Delete(log.PathOf(entry.Name));
+                if (target > log.ReadableStart)
+                {
+                    RaiseStart(target);
+                }
+                return new DeleteRecordsReply(ErrorCode.None, null, log.ReadableStart);
             }
-            else if (isDeleted && _now.AgeMs(sinceMs) >= _config.FileDeleteDelayMs)
+            catch (IOException exception)
             {
-                context.Disk.DeleteInSteps(log.PathOf(entry.Name));
-            }
-            else if (IsObsolete(log, entry.Name))
-            {
-                context.Disk.Delete(log.PathOf(entry.Name));
-            }
-            hasAny |= isDeleted;
-        }
-        return hasAny;
-    }
-
-    // A crash can leave a snapshot that was replaced.
-    private bool IsObsolete(OpenLog log, string name) =>
-        SegmentFileName.TryParse(name, SegmentFileName.SnapshotSuffix, out Offset offset)
-            ? log.Segments is [var first, ..] && offset < first.BaseOffset
-            : !_config.IndexesKeys && name.EndsWith(KeyRunLayout.Suffix, StringComparison.Ordinal);
-
-    // Returns the due segments that are in the write-ahead log, if it has deferred the deletion because of them.
-    private Segment[] ApplyRetention(OpenLog log, bool hasDeletedFiles, bool mayDefer)
-    {
-        RollForTier(log);
-        // The log may have been reopened since its timestamps were loaded outside the lock.
-        LearnTimes(log, _config);
-        SegmentFacts[] facts =
-        [
-            .. log.Segments.Select(segment => new SegmentFacts(segment.NextOffset, segment.SizeBytes, segment.ReadNewestMs(_now.NowMs))
-            {
-                WrittenMs = (owner.IsTiered && segment.MaxTimestampMs > _now.NowMs ? segment.ReadModifiedMs() : null) ?? long.MaxValue,
-            }),
-        ];
-        (int count, bool staysReadable) = CountDue(facts);
-        owner.UnchangedSegments = count == 0 && !hasDeletedFiles ? facts : null;
-        if (count == 0)
-        {
-            return [];
-        }
-        if (count == log.Segments.Length)
-        {
-            log.Roll();
-        }
-        if (mayDefer && Array.FindAll(log.Segments[..count], context.Disk.IsCovered) is [_, ..] covered)
-        {
-            return covered;
-        }
-        long sizeBytes = facts.Take(count).Sum(segment => segment.SizeBytes);
-        log.DeleteOldest(count, _now.NowMs, staysReadable);
-        if (!staysReadable)
-        {
-            LogRetained(context.Logger, log.Label, count, sizeBytes, log.StartOffset);
-        }
-        return [];
-    }
-
-    // While the oldest records are only in the tier, the leader applies the total retention there.
-    private (int Count, bool StaysReadable) CountDue(SegmentFacts[] segments)
-    {
-        bool isAllLocal = !owner.IsRemote(owner.StartOffset);
-        int expired = isAllLocal ? CountExpired(segments) : 0;
-        if (expired > 0 || (isAllLocal && !owner.IsTiered))
-        {
-            return (expired, false);
-        }
-        int uploaded = CountUploaded(Offset.Min(owner.TieredEnd, owner.HighWatermark));
-        return (
-            uploaded > 0 && owner.ReadBack is { } check ? CountUploaded(check.Allow(segments[uploaded - 1].NextOffset)) : uploaded,
-            true
-        );
-
-        int CountUploaded(Offset end) => Retention.CountUploaded(segments, owner.LocalStartOffset, end, _config, _now);
-    }
-
-    private int CountExpired(SegmentFacts[] segments)
-    {
-        Offset start = Offset.Max(owner.StartOffset, holds.FindFinished(_config));
-        int due = Retention.CountExpired(segments, start, owner.HighWatermark, _config, _now);
-        if (Offset.Min(owner.ExpiresBelow, owner.HighWatermark) is var limit && limit > start)
-        {
-            due = Math.Max(due, Retention.CountExpired(segments, start, limit, _config with { Mirror = null }, _now));
-        }
-        int unreadable = segments.Take(due).Count(segment => segment.NextOffset <= start);
-        (int released, HeldRange held) = holds.Release([.. segments[unreadable..due].Select(each => (each.NextOffset, each.SizeBytes))]);
-        owner.Held.NoteExpired(held);
-        return LeaveToBackups(segments[..(unreadable + released)]);
-    }
-
-    // Returns how many of the due segments no backup needs. Producers need the space more than a backup does.
-    private int LeaveToBackups(SegmentFacts[] due)
-    {
-        int CountUnneeded() =>
-            owner.BackupNeedsFrom is { } needed ? due.Count(each => each.NextOffset <= Offset.Max(needed, owner.StartOffset)) : due.Length;
-
-        if (_isDiskFull && CountUnneeded() < due.Length)
-        {
-            context.Pause.Break(owner.Key, due[^1].NextOffset);
-        }
-        return CountUnneeded();
-    }
-
-    // Only whole segments are deleted, so one must not be much larger or older than the local retention.
-    private void RollForTier(OpenLog log)
-    {
-        if (_config.Uploads && log.Segments is [.., { SizeBytes: > 0 } active] && active.BaseOffset < owner.TieredEnd)
-        {
-            long ageMs = Math.Max(log.ActiveAgeMs, active.FirstTimestampMs < 0 ? 0 : _now.AgeMs(active.FirstTimestampMs));
-            if (
-                (_config.LocalRetentionMs >= 0 && ageMs > _config.LocalRetentionMs)
-                || (_config.LocalRetentionBytes >= 0 && active.SizeBytes > _config.LocalRetentionBytes)
-            )
-            {
-                log.Roll();
+                return new DeleteRecordsReply(ErrorCode.KafkaStorageError, DiskErrors.Describe(exception), log.ReadableStart);
             }
         }
     }
 
-    [LoggerMessage(
-        LogEvents.Retained,
-        LogLevel.Information,
-        "{Directory}: retention deleted {Count} segments with {SizeBytes} bytes; the log starts at offset {StartOffset}."
-    )]
-    private static partial void LogRetained(ILogger logger, string directory, int count, long sizeBytes, Offset startOffset);
+    /// <summary>Raises the start offset; durable when this returns.</summary>
+    private void RaiseStart(Offset start) => _files.UnderLock(log => log.SetStartOffset(start));
+
+    private async Task UnlessRemovedAsync(Func<Task> maintain)
+    {
+        try
+        {
+            await maintain();
+            if (_keys.IsValueCreated)
+            {
+                _keys.Value.Indexer.Maintain();
+            }
+        }
+        catch (ObjectDisposedException) when (_files.IsRemoved)
+        {
+            // The topic was deleted meanwhile. The caller's other logs still need their turn.
+        }
+    }
 }

@@ -6,7 +6,7 @@ namespace StreamCoord.Log.Reading;
 /// Loads and checks the next fetch of a backlog while the last one is being sent. The result stays in the page cache, as a validated range,
 /// so this holds no memory and a fetch never depends on it. One per log; thread-safe.
 /// </summary>
-internal sealed class ReadAhead(LogContext context, PartitionLog owner)
+internal sealed class ReadAhead(LogContext context, LogSettings settings, LogPositions positions, LogFiles files)
 {
     private const int ReadersMax = 4;
 
@@ -44,7 +44,7 @@ internal sealed class ReadAhead(LogContext context, PartitionLog owner)
     {
         lock (_reads)
         {
-            if (maxBytes <= BytesMax && IndexOf(from) < 0 && owner.Demand.Read(from).Class == DiskClass.Bulk)
+            if (maxBytes <= BytesMax && IndexOf(from) < 0 && files.Demand.Read(from).Class == DiskClass.Bulk)
             {
                 TryStart(from, maxBytes);
             }
@@ -86,12 +86,12 @@ internal sealed class ReadAhead(LogContext context, PartitionLog owner)
     {
         try
         {
-            if (owner.Current is not { } log)
+            if (files.Current is not { } log)
             {
                 return false;
             }
-            ReadOutcome outcome = LogReader.Read(log, from, owner.HighWatermark, maxBytes, owner.Config, BytesMax);
-            owner.Demand.NoteReader(outcome.Data.Bytes.Length);
+            ReadOutcome outcome = LogReader.Read(log, from, positions.HighWatermark, maxBytes, settings.Config, BytesMax);
+            files.Demand.NoteReader(outcome.Data.Bytes.Length);
             outcome.Data.Dispose();
             return true;
         }

@@ -8,7 +8,7 @@ namespace StreamCoord.Log.Reading;
 /// <summary>
 /// A range of batches in a segment. Owns one reference to the segment. Valid while the log has had <c>truncations</c> truncations.
 /// </summary>
-internal sealed class SegmentRecords(PartitionLog owner, int truncations, Segment segment, BatchRange range, LogContext context)
+internal sealed class SegmentRecords(LogFiles files, int truncations, Segment segment, BatchRange range, LogContext context)
     : FileRecords(range.SizeBytes)
 {
     // Checking again this soon would cost a tenth of a fetch, and hardly narrow the race with an eviction.
@@ -44,7 +44,7 @@ internal sealed class SegmentRecords(PartitionLog owner, int truncations, Segmen
     // After a truncation, the log may write other batches at the same positions.
     private void ThrowIfTruncated()
     {
-        if (owner.Truncations != truncations)
+        if (files.Truncations != truncations)
         {
             throw new IOException($"{segment.LogPath} was truncated while it was sent.");
         }

@@ -76,7 +76,11 @@ internal sealed class RecoveryBudget(long budgetBytes)
             bool hasSaved = false;
             foreach (PartitionLog[] logs in ChooseLargest().Chunk(SavesAtOnce).TakeWhile(_ => !Volatile.Read(ref _isStopped)))
             {
-                hasSaved |= (await Task.WhenAll(logs.Select(log => new RecoveryPoint(log).TrySaveAsync()))).Contains(true);
+                hasSaved |= (
+                    await Task.WhenAll(
+                        logs.Select(log => new RecoveryPoint(log.Context, log.Settings, log.Positions, log.Files).TrySaveAsync())
+                    )
+                ).Contains(true);
             }
             Volatile.Write(ref _retryAboveBytes, hasSaved ? 0 : TotalBytes + (budgetBytes / 8));
         }
@@ -97,7 +101,7 @@ internal sealed class RecoveryBudget(long budgetBytes)
         long excessBytes = TotalBytes - (budgetBytes / 4 * 3);
         foreach (
             (PartitionLog log, long sizeBytes) in Logs()
-                .Select(log => (Log: log, SizeBytes: log.RecoveryBytes))
+                .Select(log => (Log: log, SizeBytes: log.Files.RecoveryBytes))
                 .Where(each => each.SizeBytes > budgetBytes / LogsPerBudgetMax)
                 .OrderByDescending(each => each.SizeBytes)
                 .TakeWhile(_ => excessBytes > 0)

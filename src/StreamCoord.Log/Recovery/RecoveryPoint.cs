@@ -10,24 +10,23 @@ namespace StreamCoord.Log.Recovery;
 /// Saves a producer snapshot at the end of a busy log, where its next recovery then starts. Appends continue meanwhile, because the
 /// snapshot is written and flushed without the log's lock. Used once, and only one for each log at a time.
 /// </summary>
-internal sealed partial class RecoveryPoint(PartitionLog owner)
+internal sealed partial class RecoveryPoint(LogContext context, LogSettings settings, LogPositions positions, LogFiles files)
 {
     // Not the snapshot's own temporary name, which a roll at the same offset would use too.
     private const string DraftName = "recovery-point.tmp";
 
-    private readonly LogContext _context = owner.Context;
-    private readonly string _draftPath = Path.Combine(owner.Directory, DraftName);
+    private readonly string _draftPath = Path.Combine(settings.Directory, DraftName);
 
     /// <summary>Returns the bytes that the recovery of a closed log would read, from its file names and its newest snapshot.</summary>
     public static long MeasureTail(ILogDisk disk, string directory)
     {
-        IReadOnlyList<DiskEntry> files = disk.List(directory);
-        Offset newest = files
+        IReadOnlyList<DiskEntry> entries = disk.List(directory);
+        Offset newest = entries
             .Select(file => SegmentFileName.TryParse(file.Name, SegmentFileName.SnapshotSuffix, out Offset offset) ? offset : Offset.None)
             .Aggregate(Offset.None, Offset.Max);
         ProducerSnapshot? snapshot =
             newest == Offset.None ? null : ProducerSnapshot.TryRead(disk, Path.Combine(directory, SegmentFileName.Snapshot(newest)), new());
-        return files.Sum(file =>
+        return entries.Sum(file =>
                 SegmentFileName.TryParse(file.Name, SegmentFileName.LogSuffix, out Offset first) && !(first < snapshot?.SegmentBase)
                     ? file.SizeBytes
                     : 0
@@ -37,21 +36,21 @@ internal sealed partial class RecoveryPoint(PartitionLog owner)
     /// <summary>Returns false if the disk has failed, or if the log was rolled, truncated or closed meanwhile.</summary>
     public async Task<bool> TrySaveAsync()
     {
-        bool wasOpen = owner.IsOpen;
+        bool wasOpen = files.IsOpen;
         try
         {
-            if (await _context.Io.Flushes.RunAsync(DiskClaim.Bulk, WriteDraft) is not var (log, snapshot))
+            if (await context.Io.Flushes.RunAsync(DiskClaim.Bulk, WriteDraft) is not var (log, snapshot))
             {
                 return false;
             }
             // A snapshot beyond the durable records would pass for a proof that records are lost.
-            await owner.FlushToAsync(snapshot.Offset);
-            return await _context.Io.Flushes.RunAsync(DiskClaim.Bulk, () =>
+            await (positions.Flushed >= snapshot.Offset ? default : files.Flusher.FlushToAsync(snapshot.Offset));
+            return await context.Io.Flushes.RunAsync(DiskClaim.Bulk, () =>
             {
                 bool isSaved = TryAdopt(log, snapshot);
                 if (!wasOpen)
                 {
-                    owner.CloseUnlessBusy();
+                    files.CloseUnlessBusy();
                 }
                 return isSaved;
             });
@@ -65,7 +64,7 @@ internal sealed partial class RecoveryPoint(PartitionLog owner)
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            LogFailed(_context.Logger, owner.Label, failure.Message);
+            LogFailed(context.Logger, settings.Label, failure.Message);
             return false;
         }
     }
@@ -74,15 +73,15 @@ internal sealed partial class RecoveryPoint(PartitionLog owner)
     {
         (OpenLog Log, ProducerSnapshot Snapshot, byte[] Bytes, ILogFile File) draft;
         Segment active;
-        using (owner.Writer.Enter())
+        using (files.Writer.Enter())
         {
-            OpenLog log = owner.EnsureOpen();
+            OpenLog log = files.EnsureOpen();
             if (log.DescribeEnd() is not { } snapshot)
             {
                 return null;
             }
             // The file is created under the lock, so that it cannot appear in a directory that is being removed.
-            draft = (log, snapshot, snapshot.ToBytes(log.Producers), _context.Disk.Open(_draftPath));
+            draft = (log, snapshot, snapshot.ToBytes(log.Producers), context.Disk.Open(_draftPath));
             active = log.Segments[^1];
         }
         using (draft.File)
@@ -100,16 +99,16 @@ internal sealed partial class RecoveryPoint(PartitionLog owner)
     {
         Offset? replaced = null;
         bool isAdopted = false;
-        if (!owner.TryUnderLock(log, () => isAdopted = log.TryAdoptSnapshot(snapshot, _draftPath, out replaced)) || !isAdopted)
+        if (!files.TryUnderLock(log, () => isAdopted = log.TryAdoptSnapshot(snapshot, _draftPath, out replaced)) || !isAdopted)
         {
-            _context.Disk.Delete(_draftPath);
+            context.Disk.Delete(_draftPath);
             return false;
         }
         // Before the deletion, or a power failure could leave neither of the two.
-        _context.Disk.FlushDirectory(owner.Directory);
+        context.Disk.FlushDirectory(settings.Directory);
         if (replaced is { } offset)
         {
-            owner.TryUnderLock(log, () => _context.Disk.Delete(log.PathOf(SegmentFileName.Snapshot(offset))));
+            files.TryUnderLock(log, () => context.Disk.Delete(log.PathOf(SegmentFileName.Snapshot(offset))));
         }
         return true;
     }

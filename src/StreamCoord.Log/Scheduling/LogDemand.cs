@@ -1,7 +1,7 @@
 namespace StreamCoord.Log.Scheduling;
 
 /// <summary>Decides the class of one log's disk work, and whether it must flush early. Thread-safe, except as noted.</summary>
-internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
+internal sealed class LogDemand(DiskScheduler scheduler, LogSettings settings, LogPositions positions, LogFiles files)
 {
     /// <summary>A background flush follows its writer, and readers wait for its end. After this time, the writer lets it finish.</summary>
     public static readonly TimeSpan BackgroundFlushTimeMax = TimeSpan.FromMilliseconds(500);
@@ -34,10 +34,10 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     public bool IsSlow => _isLockedForBulk || MustFlush;
 
     /// <summary>The claim of work that appends wait for.</summary>
-    public DiskClaim Prompt => owner.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
+    public DiskClaim Prompt => settings.RequiresEpoch ? DiskClaim.Control : DiskClaim.Live;
 
     /// <summary>The claim of opening the log. After a crash, its first opening may scan a whole segment.</summary>
-    public DiskClaim Recovery => owner.IsRecovered || owner.RequiresEpoch ? Prompt : DiskClaim.Bulk;
+    public DiskClaim Recovery => files.IsRecovered || settings.RequiresEpoch ? Prompt : DiskClaim.Bulk;
 
     private bool HasMuch => _unflushedBytes > DiskScheduler.LiveFlushBytesMax;
 
@@ -46,7 +46,7 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     /// Otherwise, equally heavy logs would keep passing the one that has fallen behind.
     /// </summary>
     public DiskClaim Write(long sizeBytes, bool flushes) =>
-        IsBulkWrite(sizeBytes, flushes) || (!owner.RequiresEpoch && scheduler.MustWriteOnce(_rate))
+        IsBulkWrite(sizeBytes, flushes) || (!settings.RequiresEpoch && scheduler.MustWriteOnce(_rate))
             ? DiskClaim.BulkAt(_rate.At(scheduler.Now))
             : Prompt;
 
@@ -57,11 +57,12 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     public DiskClaim Follow(long sizeBytes, bool flushes) => IsBulkWrite(sizeBytes, flushes) ? DiskClaim.Bulk : Prompt;
 
     /// <summary>A read is bulk work if it starts well before the log's end, unless a commit waits for it.</summary>
-    public DiskClaim Read(Offset from) => !owner.RequiresEpoch && from < owner.HighWatermark && IsBulkFrom(from) ? DiskClaim.Bulk : Prompt;
+    public DiskClaim Read(Offset from) =>
+        !settings.RequiresEpoch && from < positions.HighWatermark && IsBulkFrom(from) ? DiskClaim.Bulk : Prompt;
 
     /// <summary>Without a recent write at that offset, it assumes that all records of the active segment have the same size.</summary>
     public bool IsBulkFrom(Offset from) =>
-        owner.Current?.Segments is not [.., var active]
+        files.Current?.Segments is not [.., var active]
         || from < active.BaseOffset
         || (
             active.FindTail(from) is { } tail
@@ -89,13 +90,13 @@ internal sealed class LogDemand(DiskScheduler scheduler, PartitionLog owner)
     public void NoteReader(long sizeBytes) => NoteUser("reads of", client: null, sizeBytes);
 
     private bool IsBulkWrite(long sizeBytes, bool flushes) =>
-        !owner.RequiresEpoch && (sizeBytes > scheduler.LiveWriteBytesMax || (flushes && HasMuch) || IsSlow);
+        !settings.RequiresEpoch && (sizeBytes > scheduler.LiveWriteBytesMax || (flushes && HasMuch) || IsSlow);
 
     private void NoteUser(string verb, string? client, long sizeBytes)
     {
         if (scheduler.IsSaturated)
         {
-            scheduler.NoteUser(verb, client ?? owner.FindName?.Invoke() ?? owner.Directory, sizeBytes);
+            scheduler.NoteUser(verb, client ?? settings.FindName?.Invoke() ?? settings.Directory, sizeBytes);
         }
     }
 }

@@ -59,13 +59,29 @@ public sealed partial class LogScrubber(PartitionLog log, IEnumerable<CopyReader
             )
             {
                 log.Context.Metrics.Repaired();
-                LogRepaired(log.Context.Logger, log.Label, damage.From, damage.To, damage.File, damage.PositionBytes, damage.Reason);
+                LogRepaired(
+                    log.Context.Logger,
+                    log.Settings.Label,
+                    damage.From,
+                    damage.To,
+                    damage.File,
+                    damage.PositionBytes,
+                    damage.Reason
+                );
                 return;
             }
         }
         if (await RunAsync(() => scan.TryReport(damage)))
         {
-            LogNotRepaired(log.Context.Logger, log.Label, damage.From, damage.To, damage.File, damage.PositionBytes, damage.Reason);
+            LogNotRepaired(
+                log.Context.Logger,
+                log.Settings.Label,
+                damage.From,
+                damage.To,
+                damage.File,
+                damage.PositionBytes,
+                damage.Reason
+            );
         }
     }
 
@@ -101,8 +117,8 @@ public sealed partial class LogScrubber(PartitionLog log, IEnumerable<CopyReader
     {
         try
         {
-            return log.HasTier && from < log.TieredEnd
-                ? (await log.Remote.ReadAsync(from, log.TieredEnd, maxBytes, RepairBytesMax)).Data
+            return log.Tier.Exists && from < log.Tier.TieredEnd
+                ? (await log.Tier.Remote.ReadAsync(from, log.Tier.TieredEnd, maxBytes, RepairBytesMax)).Data
                 : null;
         }
         catch (IOException)

@@ -41,15 +41,15 @@ internal sealed class SegmentScan : IDisposable
     public Offset? NextSegment { get; }
 
     // A truncation reopens the log, and so does an idle one.
-    private bool IsCurrent => _log.UseIfOpen() == _open && _open.Segments.Contains(_segment);
+    private bool IsCurrent => _log.Files.UseIfOpen() == _open && _open.Segments.Contains(_segment);
 
     /// <summary>Starts with the segment that has an offset. Returns null for an empty log.</summary>
     public static SegmentScan? TryBegin(PartitionLog log, Offset from)
     {
-        using (log.Writer.Enter())
+        using (log.Files.Writer.Enter())
         {
-            bool wasOpen = log.IsOpen;
-            OpenLog open = log.EnsureOpen();
+            bool wasOpen = log.Files.IsOpen;
+            OpenLog open = log.Files.EnsureOpen();
             if (open.SegmentsFrom(Offset.Max(from, open.StartOffset)) is not [Segment segment, ..])
             {
                 return null;
@@ -101,14 +101,14 @@ internal sealed class SegmentScan : IDisposable
     /// </remarks>
     public bool TryOverwrite(DamagedRange damage, byte[] batches, int damagedBytes)
     {
-        using (_log.Writer.Enter())
+        using (_log.Files.Writer.Enter())
         {
             if (!IsCurrent || !Fits(batches, damage, damagedBytes))
             {
                 return false;
             }
             // The kernel reports a failed flush only once, so this one must not cover any append.
-            _log.UnderLock(open => open.Flush());
+            _log.Files.UnderLock(open => open.Flush());
             using ILogFile file = _log.Context.Disk.Open(_segment.LogPath);
             // A handle cannot write the same bytes twice.
             using ILogFile undo = _log.Context.Disk.Open(_segment.LogPath);
@@ -133,12 +133,12 @@ internal sealed class SegmentScan : IDisposable
     /// <summary>Marks the log as damaged, unless it has changed since the damage was found.</summary>
     public bool TryReport(DamagedRange damage)
     {
-        using (_log.Writer.Enter())
+        using (_log.Files.Writer.Enter())
         {
             if (IsCurrent)
             {
                 _log.Health.NoteDamage(damage.From, _open.StartOffset);
-                _log.Changed?.Invoke();
+                _log.Settings.Owner?.OnChanged();
             }
             return IsCurrent;
         }

@@ -67,8 +67,8 @@ internal static class LostRecords
             return false;
         }
         // An interrupted roll after a gap also leaves such a snapshot, and so does an interrupted reset to the tier's end.
-        bool isLost = end > log.GapsBelow && !log.Owner.MayBeTiered;
-        if (isLost && log.Owner.IsOnlyReplica && log.TryReadSnapshot(end, new ProducerStates()))
+        bool isLost = end > log.GapsBelow && !log.Tier.MayBeTiered;
+        if (isLost && log.Settings.IsOnlyReplica && log.TryReadSnapshot(end, new ProducerStates()))
         {
             log.RollAfterHole(end);
             return true;

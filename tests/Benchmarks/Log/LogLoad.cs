@@ -84,7 +84,7 @@ internal static class LogLoad
                 {
                     while (Interlocked.Decrement(ref left) >= 0)
                     {
-                        Check(await bench.Log.AppendAsync(new RecordData(batch), RequiredAcks.Leader));
+                        Check(await bench.Log.Appends.AppendAsync(new RecordData(batch), RequiredAcks.Leader));
                     }
                 })
             )
@@ -131,7 +131,7 @@ internal static class LogLoad
     {
         await using var bench = await BenchLog.OpenAsync(root);
         byte[][] batches = [.. Enumerable.Range(0, FlushCallers).Select(_ => MakeBatch(recordCount: 1))];
-        Check(await bench.Log.AppendAsync(new RecordData(batches[0]), RequiredAcks.All));
+        Check(await bench.Log.Appends.AppendAsync(new RecordData(batches[0]), RequiredAcks.All));
         Stopwatch watch = Stopwatch.StartNew();
         await Task.WhenAll(
             batches.Select(batch =>
@@ -139,7 +139,7 @@ internal static class LogLoad
                 {
                     for (int i = 0; i < FlushedAppendsPerCaller; i++)
                     {
-                        Check(await bench.Log.AppendAsync(new RecordData(batch), RequiredAcks.All));
+                        Check(await bench.Log.Appends.AppendAsync(new RecordData(batch), RequiredAcks.All));
                     }
                 })
             )
@@ -153,7 +153,7 @@ internal static class LogLoad
         byte[] batch = MakeBatch();
         for (long at = 0; at < AppendBytes; at += BatchBytes)
         {
-            Check(await bench.Log.AppendAsync(new RecordData(batch), RequiredAcks.Leader));
+            Check(await bench.Log.Appends.AppendAsync(new RecordData(batch), RequiredAcks.Leader));
         }
         var rates = new List<double>();
         for (int round = 0; round < Rounds; round++)
@@ -173,7 +173,7 @@ internal static class LogLoad
         Offset at = log.StartOffset;
         while (at < log.HighWatermark)
         {
-            FetchReply reply = await log.ReadAsync(at, 1024 * 1024);
+            FetchReply reply = await log.Reads.ReadAsync(at, 1024 * 1024);
             at = LastOffset(reply.Data.Bytes.Span) + 1;
             bytes += reply.Data.Bytes.Length;
             reply.Data.Dispose();
@@ -233,8 +233,8 @@ internal static class LogLoad
             var manager = new LogManager(new PhysicalDisk(), root, new LogOptions(), TimeProvider.System, NullLogger<LogManager>.Instance);
             var topic = TopicId.NewId();
             PartitionLog log = manager.Get(topic, 0, LogConfig.From(configs.ToDictionary(pair => pair.Name, pair => pair.Value)));
-            await log.RecoverAsync();
-            await log.BeginEpochAsync(new LeaderEpoch(1));
+            await log.Files.RecoverAsync();
+            await log.Replication.BeginEpochAsync(new LeaderEpoch(1));
             return new BenchLog(manager, topic, log);
         }
 

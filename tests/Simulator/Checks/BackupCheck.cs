@@ -153,7 +153,7 @@ internal sealed class BackupCheck(Cluster cluster)
         (LeaderEpoch epoch, Offset committed) = (log.Epoch, log.HighWatermark);
         try
         {
-            using RecordData data = (await log.ReadForReplicaAsync(Offset.Max(witness.End, log.LocalStartOffset), ReadBytes)).Data;
+            using RecordData data = (await log.Reads.ReadForReplicaAsync(Offset.Max(witness.End, log.LocalStartOffset), ReadBytes)).Data;
             foreach (Batch batch in Split(data.Bytes.Span).Where(each => each.Header.BaseOffset >= witness.End))
             {
                 BatchHeader header = batch.Header;

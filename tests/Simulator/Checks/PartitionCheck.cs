@@ -84,7 +84,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
                     ? $"{machine} {(replica.IsLeading ? "leads" : "follows")} {replica.Row.LeaderEpoch} "
                         + $"with {replica.Log.LocalStartOffset}..{replica.Log.EndOffset}"
                         + $"{(replica.IsVerified ? "" : ", unverified")}"
-                        + $"{(replica.Log.DamagedFrom is { } from ? $", damaged at {from}" : "")}"
+                        + $"{(replica.Log.Health.DamagedFrom is { } from ? $", damaged at {from}" : "")}"
                     : $"{machine} has none"
             )
         );
@@ -122,9 +122,9 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
     public bool IsCoveredByAll(Machine machine) =>
         (Row.InSync.LaggingMax == 0 && _proposals.All(change => change.LaggingMax == 0))
         || (
-            ReplicaOn(machine)?.Log is { KnownSizeBytes: not null } own
+            ReplicaOn(machine)?.Log is { Files.KnownSizeBytes: not null } own
             && Row.InSync.Candidates.All(other =>
-                ReplicaOn(cluster.MachineOf(other.Node))?.Log is { KnownSizeBytes: not null } log
+                ReplicaOn(cluster.MachineOf(other.Node))?.Log is { Files.KnownSizeBytes: not null } log
                 && log.FlushedOffset >= own.EndOffset
                 && log.EpochBefore(own.EndOffset) == own.EpochBefore(own.EndOffset)
             )
@@ -165,7 +165,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         int lacking = 0;
         for (int i = 0; i < cluster.Machines.Count; i++)
         {
-            if (ReplicaOn(cluster.Machines[i]) is { IsRemoved: false, Log.KnownSizeBytes: not null } replica)
+            if (ReplicaOn(cluster.Machines[i]) is { IsRemoved: false, Log.Files.KnownSizeBytes: not null } replica)
             {
                 lacking += IsLacking(cluster.Machines[i], replica) ? 1 : 0;
             }
@@ -188,7 +188,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
             HashSet<Offset> found = [];
             for (Offset from = log.LocalStartOffset; from < end && cluster.World.Failure is null; )
             {
-                var read = await log.ReadForReplicaAsync(from, maxBytes: 1024 * 1024);
+                var read = await log.Reads.ReadForReplicaAsync(from, maxBytes: 1024 * 1024);
                 using RecordData data = read.Data;
                 if (from < log.LocalStartOffset)
                 {
@@ -256,7 +256,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         {
             _newestTerm = LeaderEpoch.Max(_newestTerm, term.Epoch);
             // A leader that learned of its epoch too late can commit nothing.
-            if (term.Epoch == Row.LeaderEpoch && leader.Log.DamagedFrom is null)
+            if (term.Epoch == Row.LeaderEpoch && leader.Log.Health.DamagedFrom is null)
             {
                 Require(
                     HasCommitted(leader.Log, leader.Log.EndOffset),
@@ -320,7 +320,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         }
         // A damaged disk is allowed to lack records only for as long as its replica knows that it might.
         return Damaged.Contains(machine.Node)
-            ? replica.IsVerified && log.DamagedFrom is null && !HasCommitted(log, log.EndOffset)
+            ? replica.IsVerified && log.Health.DamagedFrom is null && !HasCommitted(log, log.EndOffset)
             : !HasCommitted(log, Flushes ? log.FlushedOffset : log.EndOffset);
     }
 

@@ -81,7 +81,7 @@ internal sealed class TopicClients(Cluster cluster)
         {
             // Followers serve consumers too.
             replica.UnderGate(leader => leader.ReadFrom(_world.Pick(replica.Row.Replicas)));
-            using RecordData local = (await TryAsync(() => replica.Log.ReadAsync(from, maxBytes: 1_000)))?.Data ?? RecordData.Empty;
+            using RecordData local = (await TryAsync(() => replica.Log.Reads.ReadAsync(from, maxBytes: 1_000)))?.Data ?? RecordData.Empty;
             partition.Read(silo, local.Bytes.Span);
             return;
         }
@@ -108,11 +108,11 @@ internal sealed class TopicClients(Cluster cluster)
         if (isUploaded)
         {
             // New replicas then start there.
-            log.TieredEnd = end;
+            log.Tier.TieredEnd = end;
             return;
         }
         partition.DeletedTo = Offset.Max(partition.DeletedTo, end);
-        await TryAsync(() => log.DeleteRecordsAsync(end));
+        await TryAsync(() => log.Maintenance.DeleteRecordsAsync(end));
     }
 
     private static async Task<T?> TryAsync<T>(Func<Task<T>> call)

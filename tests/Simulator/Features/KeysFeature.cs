@@ -103,10 +103,10 @@ internal sealed class KeysFeature : Feature
         }
         if (log.Config.Compacts)
         {
-            log.CompactionLimit = partition.CompactedTo = partition.NeededFrom!.Value;
+            log.Maintenance.CompactionLimit = partition.CompactedTo = partition.NeededFrom!.Value;
             partition.DispensableTo = Offset.Max(partition.DispensableTo, partition.CompactedTo);
         }
-        await log.MaintainAsync();
+        await log.Maintenance.MaintainAsync();
     }
 
     private static async Task<bool> TryReadAllAsync(KeyCheck check, Machine machine)

@@ -38,7 +38,7 @@ internal sealed class TierFeature(Cluster cluster, TopicClients clients) : Featu
                     }
                     return Task.CompletedTask;
                 });
-                silo.Repeat(1_000, () => silo.FindConfigured(partition)?.Log.MaintainAsync() ?? Task.CompletedTask);
+                silo.Repeat(1_000, () => silo.FindConfigured(partition)?.Log.Maintenance.MaintainAsync() ?? Task.CompletedTask);
             }
             // Every silo sweeps, as two controllers can for a while.
             silo.Repeat(5_000, () => new TierSweep(around.Tier).RunAsync(CancellationToken.None));

@@ -265,7 +265,7 @@ internal sealed class RandomFaults(Cluster cluster)
             && Fragile is { } machine
             && cluster.Partitions.Select(partition => partition.ReplicaOn(machine)?.Log).ToArray() is var logs
             && machine.Silo is { IsMember: true }
-            && logs.All(log => log is null or { KnownSizeBytes: not null })
+            && logs.All(log => log is null or { Files.KnownSizeBytes: not null })
         )
         {
             CommitMark[] ends =
@@ -352,7 +352,7 @@ internal sealed class RandomFaults(Cluster cluster)
             FindSpare() is { Silo: not null } machine
             && cluster.Partitions.All(each =>
                 each.ReplicaOn(machine)?.Log is { } log
-                    ? log.KnownSizeBytes is not null && log.EndOffset <= each.CommittedEnd && each.IsCoveredByAll(machine)
+                    ? log.Files.KnownSizeBytes is not null && log.EndOffset <= each.CommittedEnd && each.IsCoveredByAll(machine)
                     : !each.Row.Keeps(machine.Replica)
             )
             && machine.Drive.Rot(_world.Pick(".log", "")) is { } path

@@ -174,7 +174,7 @@ internal sealed class Schedule : ISchedule
     private bool HasSettled(PartitionCheck partition) =>
         Cluster.Machines.All(machine =>
             partition.Row.Keeps(machine.Replica)
-                ? partition.ReplicaOn(machine) is { IsVerified: true, Log.DamagedFrom: null } replica
+                ? partition.ReplicaOn(machine) is { IsVerified: true, Log.Health.DamagedFrom: null } replica
                     && replica.Log.HighWatermark == partition.CommittedEnd
                 : partition.ReplicaOn(machine) is null
         );

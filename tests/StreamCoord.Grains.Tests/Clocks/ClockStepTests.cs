@@ -128,7 +128,7 @@ public sealed class ClockStepTests : IAsyncDisposable
     {
         TopicId topicId = (await Silo.Grains.GetGrain<ITopicGrain>("t").Describe()).Topic!.TopicId;
         PartitionReplica? replica = await Silo.Services.GetRequiredService<ReplicaRegistry>().FindAsync(topicId, 0);
-        await replica!.Log.MaintainAsync();
+        await replica!.Log.Maintenance.MaintainAsync();
     }
 
     /// <summary>Waits for the next scan of TTL znodes, detected by the deletion of a container that is due.</summary>

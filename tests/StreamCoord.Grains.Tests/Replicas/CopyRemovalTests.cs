@@ -77,7 +77,7 @@ public sealed class CopyRemovalTests : IAsyncLifetime
         Assert.Null(await PushAsync());
         Assert.Null(await _silo.FindAsync(Before.TopicId, 0));
         await Assert.ThrowsAsync<LeadershipRefusedException>(() => replica.LeadAsync(isNewTerm: false));
-        await replica.Log.MaintainAsync();
+        await replica.Log.Maintenance.MaintainAsync();
         Assert.False(await _logs.ExistsAsync(Before.TopicId, 0));
     }
 
@@ -154,7 +154,7 @@ public sealed class CopyRemovalTests : IAsyncLifetime
         {
             await _trio.Nodes[0].AppendAsync("a", RequiredAcks.Leader);
         }
-        ReplicaRead read = await log.ReadForReplicaAsync(Offset.Zero, 1_000);
+        ReplicaRead read = await log.Reads.ReadForReplicaAsync(Offset.Zero, 1_000);
         var push = new Push
         {
             Epoch = Before.LeaderEpoch,

@@ -26,7 +26,7 @@ public sealed class FollowerReadTests(ITestOutputHelper output)
         Assert.Equal((ErrorCode.OffsetNotAvailable, new Offset(1), Offset.Zero), (ahead.Error, ahead.HighWatermark, ahead.LogStartOffset));
         Assert.Equal(ErrorCode.OffsetOutOfRange, (await ReadAsync(near, 3)).Error);
 
-        Task rises = near.Replica.Log.WaitForRecordsAsync(new Offset(1), TestContext.Current.CancellationToken);
+        Task rises = near.Replica.Log.Reads.WaitForRecordsAsync(new Offset(1), TestContext.Current.CancellationToken);
         trio.Heal();
         await trio.UntilAsync(() => waiting.IsCompleted && rises.IsCompleted, tick: true);
         Assert.Equal(["b"], Values(await ReadAsync(near, 1)));
@@ -172,7 +172,7 @@ public sealed class FollowerReadTests(ITestOutputHelper output)
     private static async Task<string[]> AllAsync(TrioNode node)
     {
         List<string> values = [];
-        while (Values(await node.Replica.Log.ReadAsync(new Offset(values.Count), 1_000_000)) is { Length: > 0 } more)
+        while (Values(await node.Replica.Log.Reads.ReadAsync(new Offset(values.Count), 1_000_000)) is { Length: > 0 } more)
         {
             values.AddRange(more);
         }

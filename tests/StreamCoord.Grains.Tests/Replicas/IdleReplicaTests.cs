@@ -22,7 +22,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
     public async Task AnIdlePartition_CostsNothing_AndKeepsItsLease()
     {
         // Closing the idle files later would cause one tick.
-        await Task.WhenAll(_trio.Nodes.Select(node => node.Replica.Log.CloseAsync()));
+        await Task.WhenAll(_trio.Nodes.Select(node => node.Replica.Log.Files.CloseAsync()));
         await _trio.BecomeIdleAsync();
         (int Ticks, int Pushes)[] before = [.. _trio.Nodes.Select(node => (node.TickCount, node.PushCount))];
 
@@ -49,7 +49,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
     [Fact]
     public async Task DeletedRecords_AreDeletedOnTheFollowers()
     {
-        await Leader.Replica.Log.DeleteRecordsAsync(new Offset(1));
+        await Leader.Replica.Log.Maintenance.DeleteRecordsAsync(new Offset(1));
 
         await _trio.BecomeIdleAsync();
 
@@ -85,7 +85,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
         Leader.Membership.Set([Leader.Id, _trio.Nodes[2].Id]);
         await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id), tick: true);
         Assert.Equal(ErrorCode.None, (await Leader.AppendAsync("second")).Error);
-        await Leader.Replica.Log.CloseAsync();
+        await Leader.Replica.Log.Files.CloseAsync();
         await _trio.UntilAsync(() => Leader.Replica.IsIdle, tick: true);
         int before = Leader.TickCount + Leader.PushCount;
 
@@ -105,7 +105,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
     {
         _trio.Cut(Leader, Follower);
         await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id), tick: true);
-        await Leader.Replica.Log.CloseAsync();
+        await Leader.Replica.Log.Files.CloseAsync();
         await _trio.LiveAsync(5_000);
 
         _trio.Heal();
@@ -142,7 +142,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
     [Fact]
     public async Task AFollowerThatLostRecords_GetsThemAgain()
     {
-        await Follower.Replica.Log.TruncateAsync(Offset.Zero);
+        await Follower.Replica.Log.Replication.TruncateAsync(Offset.Zero);
 
         await _trio.UntilAsync(() => Follower.Replica.Log.EndOffset == new Offset(1), tick: true);
     }

@@ -26,12 +26,12 @@ public sealed class ImpairmentTests
                     isWhole || !isCountedOn || !follower.Replica.Row.InSync.Contains(follower.Id),
                     "It was cut while it could be the last one."
                 );
-                return isWhole && follower.Replica.Log.DamagedFrom is null;
+                return isWhole && follower.Replica.Log.Health.DamagedFrom is null;
             },
             tick: true
         );
 
-        using RecordData data = (await follower.Replica.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
+        using RecordData data = (await follower.Replica.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
         Assert.NotEqual(0, data.Bytes.Length);
         await trio.UntilAsync(() => trio.Nodes[0].Replica.InSync.Members.Count == 3, tick: true);
         Assert.Equal(ErrorCode.None, (await trio.Nodes[0].AppendAsync("after")).Error);
@@ -48,7 +48,9 @@ public sealed class ImpairmentTests
         next[7] = Records;
         // The leader does not see this write fail, so its next push has records for the old end.
         follower.Disk.FlushFailures = int.MaxValue;
-        await Assert.ThrowsAnyAsync<IOException>(() => follower.Replica.Log.FollowAsync(new() { Batches = next, MustFlush = true }));
+        await Assert.ThrowsAnyAsync<IOException>(() =>
+            follower.Replica.Log.Follower.FollowAsync(new() { Batches = next, MustFlush = true })
+        );
         // No checksum covers a batch's first offset. The log drops the batch when it opens again.
         follower.Disk.FlipBit(path, lastBatch + 7, 4);
         follower.Disk.FlushFailures = 0;
@@ -56,8 +58,8 @@ public sealed class ImpairmentTests
         Task<AppendReply> append = leader.AppendAsync("after");
         await trio.UntilAsync(() => append.IsCompleted && follower.Replica.Log.EndOffset == new Offset(Records + 1), tick: true);
 
-        using RecordData expected = (await leader.Replica.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
-        using RecordData actual = (await follower.Replica.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
+        using RecordData expected = (await leader.Replica.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
+        using RecordData actual = (await follower.Replica.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1_000)).Data;
         Assert.Equal(expected.Bytes.ToArray(), actual.Bytes.ToArray());
     }
 
@@ -132,12 +134,12 @@ public sealed class ImpairmentTests
     // Once the partition is idle, flips a bit in the node's first record, then reads the record.
     private static async Task DamageAsync(ReplicaTrio trio, TrioNode node)
     {
-        await node.Replica.Log.CloseAsync();
+        await node.Replica.Log.Files.CloseAsync();
         string path = Assert.Single(node.Disk.Find(".log"));
         byte[] content = node.Disk.Read(path);
         content[FirstValue] ^= 1;
         node.Disk.Overwrite(path, content);
         await trio.BecomeIdleAsync();
-        Assert.Equal(ErrorCode.CorruptMessage, (await node.Replica.Log.ReadForReplicaAsync(Offset.Zero, 1_000)).Error);
+        Assert.Equal(ErrorCode.CorruptMessage, (await node.Replica.Log.Reads.ReadForReplicaAsync(Offset.Zero, 1_000)).Error);
     }
 }

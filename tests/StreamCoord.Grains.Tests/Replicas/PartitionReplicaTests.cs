@@ -75,7 +75,7 @@ public sealed class PartitionReplicaTests
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
         PartitionReplica leader = trio.Nodes[0].Replica;
         var watcher = new Watcher();
-        leader.Log.Signal.Add(watcher);
+        leader.Log.Reads.Signal.Add(watcher);
 
         Task changing = change switch
         {
@@ -146,8 +146,8 @@ public sealed class PartitionReplicaTests
         (TrioNode old, TrioNode next) = (trio.Nodes[0], trio.Nodes[1]);
         // Simulates a flipped bit in the epoch of the last batch, which the leader's push has since replaced.
         var damaged = new LeaderEpoch(1_000);
-        await next.Replica.Log.BeginEpochAsync(damaged);
-        next.Replica.Log.EndEpoch(ErrorCode.NotLeaderOrFollower, "It follows.");
+        await next.Replica.Log.Replication.BeginEpochAsync(damaged);
+        next.Replica.Log.Replication.EndEpoch(ErrorCode.NotLeaderOrFollower, "It follows.");
         Assert.Equal(ErrorCode.None, (await old.AppendAsync("kept")).Error);
         trio.Cut(old, next);
         next.Membership.Set([next.Id, trio.Nodes[2].Id]);
@@ -355,7 +355,7 @@ public sealed class PartitionReplicaTests
             Assert.Equal(ErrorCode.None, (await leader.AppendAsync($"{i}")).Error);
         }
 
-        Assert.Equal(ErrorCode.None, (await leader.Replica.Log.DeleteRecordsAsync(new Offset(2))).Error);
+        Assert.Equal(ErrorCode.None, (await leader.Replica.Log.Maintenance.DeleteRecordsAsync(new Offset(2))).Error);
 
         await trio.UntilAsync(() => trio.Nodes.All(node => node.Replica.Log.StartOffset == new Offset(2)), tick: true);
     }

@@ -292,7 +292,7 @@ internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDispos
     {
         using var builder = new RecordBatchBuilder();
         builder.Append(900_000_000_000, NullableBytes.Null, System.Text.Encoding.UTF8.GetBytes(value));
-        return Replica.Log.AppendAsync(builder.Build(), acks);
+        return Replica.Log.Appends.AppendAsync(builder.Build(), acks);
     }
 
     /// <summary>Returns what a snapshot of the disk would have: everything that is flushed.</summary>

@@ -142,7 +142,7 @@ public sealed class RolledBackReplicaTests
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync(inSyncMin: 2);
         TrioNode former = trio.Nodes[0];
         SimulatedDisk snapshot = await WriteAroundSnapshotAsync(trio, former);
-        await former.Replica.Log.CloseAsync();
+        await former.Replica.Log.Files.CloseAsync();
         string segment = Assert.Single(former.Disk.Find(".log"));
         former.Disk.Overwrite(segment, snapshot.Read(segment));
 

@@ -54,11 +54,11 @@ public sealed class UnconfiguredReplicaTests
         PartitionReplica replica = await CreateAsync(silo, replicas: 1);
         await replica.LeadAsync(isNewTerm: false);
         // As before a restart: the record is far older than the default retention.
-        Assert.Null((await replica.Log.AppendAsync(OldBatch(), RequiredAcks.All)).Message);
+        Assert.Null((await replica.Log.Appends.AppendAsync(OldBatch(), RequiredAcks.All)).Message);
         LeaderAppends appends = silo.Services.GetRequiredService<LeaderAppends>();
 
         AppendReply refused = await appends.AppendAsync(new("t", 0), replica, new(OldBatch(), RequiredAcks.All));
-        await replica.Log.MaintainAsync();
+        await replica.Log.Maintenance.MaintainAsync();
         Assert.Equal((ErrorCode.NotLeaderOrFollower, 0, 1), (refused.Error, replica.Log.StartOffset.Value, replica.Log.EndOffset.Value));
 
         replica.Configure(new(LogConfig.Default), isCurrent: false);

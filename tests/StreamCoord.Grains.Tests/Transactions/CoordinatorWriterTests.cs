@@ -56,7 +56,7 @@ public sealed class CoordinatorWriterTests
         AppendReply inItsEpoch = await silo
             .Grains.GetGrain<IPartitionGrain>(Offsets)
             .Append(new(batch.Build(), RequiredAcks.All, replica.Log.Epoch));
-        AppendReply pastTheGrain = await replica.Log.AppendMarkerAsync(marker);
+        AppendReply pastTheGrain = await replica.Log.Appends.AppendMarkerAsync(marker);
         await transactions.WriteMarker(marker);
 
         Assert.Equal((ErrorCode.InvalidTopicException, ErrorCode.InvalidTopicException), (inItsEpoch.Error, pastTheGrain.Error));

@@ -57,7 +57,9 @@ public sealed class OvertakenUndoTests
         try
         {
             await reading.Task.WaitAsync(stop);
-            await (await silo.Services.GetRequiredService<ReplicaRegistry>().FindAsync(TreePartition.TopicId, 0))!.Log.CompactAsync();
+            await (
+                await silo.Services.GetRequiredService<ReplicaRegistry>().FindAsync(TreePartition.TopicId, 0)
+            )!.Log.Maintenance.CompactAsync();
         }
         finally
         {

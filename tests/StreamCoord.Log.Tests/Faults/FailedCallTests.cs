@@ -53,9 +53,9 @@ public sealed class FailedCallTests
     private static async Task CompactAsync(LogHarness harness, LogSequence steps)
     {
         await PrepareMergeAsync(steps);
-        await steps.Log.CompactAsync();
+        await steps.Log.Maintenance.CompactAsync();
         await steps.AppendAsync("g");
-        await steps.Log.CompactAsync();
+        await steps.Log.Maintenance.CompactAsync();
     }
 
     private static Task CompactOnWindowsAsync(LogHarness harness, LogSequence steps)
@@ -67,7 +67,7 @@ public sealed class FailedCallTests
     private static async Task CompactAndTruncateAsync(LogHarness harness, LogSequence steps)
     {
         await PrepareMergeAsync(steps);
-        await steps.Log.CompactAsync();
+        await steps.Log.Maintenance.CompactAsync();
         await steps.TruncateAsync(8);
         await steps.AppendAsync("g");
     }
@@ -76,7 +76,7 @@ public sealed class FailedCallTests
     {
         steps.Run.Arm();
         await steps.AppendAsync("abcd");
-        await steps.Run.RetryAsync(steps.Log.RollAsync);
+        await steps.Run.RetryAsync(steps.Log.Maintenance.RollAsync);
         await steps.AppendAsync("e");
     }
 
@@ -87,16 +87,16 @@ public sealed class FailedCallTests
         await steps.DeleteRecordsAsync(1);
         harness.Time.Advance(TimeSpan.FromSeconds(2));
         steps.AllowStart(4);
-        await steps.Log.MaintainAsync();
+        await steps.Log.Maintenance.MaintainAsync();
         await steps.AppendAsync("e");
-        await steps.Log.MaintainAsync();
+        await steps.Log.Maintenance.MaintainAsync();
     }
 
     private static async Task TruncateAsync(LogHarness harness, LogSequence steps)
     {
         await steps.AppendAsync("abcdefg");
         steps.Run.Arm();
-        await steps.Run.RetryAsync(() => steps.Log.SaveTailAsync(new Offset(2), new LeaderEpoch(100_000)));
+        await steps.Run.RetryAsync(() => steps.Log.Follower.SaveTailAsync(new Offset(2), new LeaderEpoch(100_000)));
         await steps.TruncateAsync(2);
         await steps.AppendAsync("hij", sizeBytes: 9);
         await steps.TruncateAsync(4);
@@ -108,7 +108,9 @@ public sealed class FailedCallTests
         await steps.AppendAsync("abcd");
         steps.Run.Arm();
         steps.AllowStart(20);
-        Exception? failure = await Record.ExceptionAsync(() => steps.Log.FollowAsync(new() { BeginAt = new Offset(20), MustFlush = true }));
+        Exception? failure = await Record.ExceptionAsync(() =>
+            steps.Log.Follower.FollowAsync(new() { BeginAt = new Offset(20), MustFlush = true })
+        );
         Assert.True(failure is null or IOException);
         await steps.AppendAsync("e");
         steps.AllowStart(steps.Log.StartOffset.Value);
@@ -122,8 +124,8 @@ public sealed class FailedCallTests
         for (int i = 0; i < 2; i++)
         {
             await steps.AppendAsync("a");
-            await steps.Run.RetryAsync(() => harness.Io.Appends.RunAsync(() => steps.Log.UnderLock(log => log.Checkpoint(0))));
-            await steps.Log.CloseAsync();
+            await steps.Run.RetryAsync(() => harness.Io.Appends.RunAsync(() => steps.Log.Files.UnderLock(log => log.Checkpoint(0))));
+            await steps.Log.Files.CloseAsync();
         }
     }
 
@@ -149,9 +151,9 @@ public sealed class FailedCallTests
                     run.Promised = new();
                     await sequence(harness, new LogSequence(run, harness.Log, harness.Time));
                     run.Disarm();
-                    await harness.Log.RecoverAsync();
+                    await harness.Log.Files.RecoverAsync();
                     // Maintenance retries a key index that has failed.
-                    await (harness.Config.IndexesKeys ? harness.Log.MaintainAsync() : Task.CompletedTask);
+                    await (harness.Config.IndexesKeys ? harness.Log.Maintenance.MaintainAsync() : Task.CompletedTask);
                     await run.Promised.CheckAsync(harness.Log);
                     await harness.DisposeAsync();
                     Assert.Equal(0, run.Disk.OpenFiles);
@@ -161,7 +163,7 @@ public sealed class FailedCallTests
                     await using LogHarness harness = await StartAsync(disk, configs);
                     await promised.CheckAsync(harness.Log);
                     Assert.Null((await harness.AppendAsync(harness.Record("next", "next"))).Message);
-                    await harness.Log.MaintainAsync();
+                    await harness.Log.Maintenance.MaintainAsync();
                     await promised.CheckAsync(harness.Log);
                 },
                 stride,
@@ -208,7 +210,7 @@ public sealed class FailedCallTests
         );
 
         Task RepairAsync(LogHarness harness) =>
-            new LogScrubber(harness.Log, [async (from, maxBytes) => (await copy.Log.ReadForReplicaAsync(from, maxBytes)).Data], _ =>
+            new LogScrubber(harness.Log, [async (from, maxBytes) => (await copy.Log.Reads.ReadForReplicaAsync(from, maxBytes)).Data], _ =>
                 Task.CompletedTask
             ).ScrubSegmentAsync(Offset.Zero);
     }
@@ -234,14 +236,17 @@ public sealed class FailedCallTests
                     await SkipAsync(harness.Log);
                 }
                 await harness.RestartAsync();
-                Assert.Equal([(new Offset(4), reached)], (await harness.Log.VerifyAsync()).Damage.Select(range => (range.From, range.To)));
+                Assert.Equal(
+                    [(new Offset(4), reached)],
+                    (await harness.Log.Lookups.VerifyAsync()).Damage.Select(range => (range.From, range.To))
+                );
                 Assert.Equal(reached, (await harness.AppendAsync(harness.Record("next", "next"))).BaseOffset);
             },
             stride,
             failures
         );
 
-        Task SkipAsync(PartitionLog log) => log.EndOffset < reached ? log.SkipLostAsync(reached) : log.RecoverAsync();
+        Task SkipAsync(PartitionLog log) => log.EndOffset < reached ? log.Replication.SkipLostAsync(reached) : log.Files.RecoverAsync();
     }
 
     // The promise is the segment's content. The log starts, fills up, is replayed by a second process, and is deleted.
@@ -348,12 +353,12 @@ public sealed class FailedCallTests
                 run.Arm();
                 await run.RetryAsync(node.SettleAsync);
                 await steps.AppendAsync("e");
-                await node.Log.MaintainAsync();
+                await node.Log.Maintenance.MaintainAsync();
             },
             async (disk, promised) =>
             {
                 await using TieredNode node = cluster.Add(disk);
-                await node.Log.RecoverAsync();
+                await node.Log.Files.RecoverAsync();
                 await promised.CheckAsync(node.Log);
             },
             stride,

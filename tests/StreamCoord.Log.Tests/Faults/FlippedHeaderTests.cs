@@ -28,8 +28,8 @@ public sealed class FlippedHeaderTests
         (string, string)[] configs = [("cleanup.policy", policy), ("index.interval.bytes", "1")];
         await using LogHarness whole = await LogHarness.StartAsync(configs: configs);
         await FillAsync(whole, "abbc");
-        await whole.Log.RollAsync();
-        await whole.Log.MaintainAsync();
+        await whole.Log.Maintenance.RollAsync();
+        await whole.Log.Maintenance.MaintainAsync();
         List<(long Offset, TestRecord Record)> records = await whole.ReadAllAsync();
         string path = whole.Simulated.Find(".index")[0];
 
@@ -38,11 +38,11 @@ public sealed class FlippedHeaderTests
             SimulatedDisk disk = whole.Simulated.Copy();
             disk.FlipBit(path, position, bit: 0);
             await using LogHarness log = await LogHarness.StartAsync(disk, configs: configs);
-            await log.Log.MaintainAsync();
+            await log.Log.Maintenance.MaintainAsync();
             Assert.Equal(records, await log.ReadAllAsync());
-            await log.Log.TruncateAsync(new Offset(3));
+            await log.Log.Replication.TruncateAsync(new Offset(3));
             Assert.Equal(records[..^1], await log.ReadAllAsync());
-            Assert.Null(log.Log.DamagedFrom);
+            Assert.Null(log.Log.Health.DamagedFrom);
         }
     }
 
@@ -69,7 +69,7 @@ public sealed class FlippedHeaderTests
     public async Task AQuietLog_ThatAnEarlierReleaseHasCompacted_GetsAnchors(int failedPasses)
     {
         await using LogHarness log = await MakeAsync("compacted");
-        await log.Log.CloseAsync();
+        await log.Log.Files.CloseAsync();
         string path = log.Simulated.Find(".index")[0];
         byte[] anchored = log.Simulated.Read(path);
         int headerBytes = anchored.Length % SegmentIndex.EntrySizeBytes;
@@ -79,7 +79,7 @@ public sealed class FlippedHeaderTests
         log.Simulated.FlushFailures = failedPasses;
         for (int pass = 0; pass <= failedPasses; pass++)
         {
-            await log.Log.MaintainAsync();
+            await log.Log.Maintenance.MaintainAsync();
         }
 
         Assert.Equal(anchored, log.Simulated.Read(path));
@@ -89,12 +89,12 @@ public sealed class FlippedHeaderTests
     public async Task ATruncationAfterAFailedWrite_KeepsTheOffsetOfADamagedLastBatch()
     {
         await using LogHarness log = await MakeAsync("one batch");
-        log.Log.IsOnlyReplica = true;
+        log.Log.Settings.IsOnlyReplica = true;
         log.Simulated.FlipBit(log.Simulated.Find(".log")[0], position: 7, bit: 3);
 
-        await log.Log.TruncateAsync(new Offset(1));
+        await log.Log.Replication.TruncateAsync(new Offset(1));
 
-        Assert.Equal((new Offset(1), Offset.Zero), (log.Log.EndOffset, log.Log.DamagedFrom));
+        Assert.Equal((new Offset(1), Offset.Zero), (log.Log.EndOffset, log.Log.Health.DamagedFrom));
     }
 
     private static async Task FillAsync(LogHarness harness, string keys)
@@ -117,8 +117,8 @@ public sealed class FlippedHeaderTests
         {
             LogHarness compacted = await LogHarness.StartAsync(configs: ("cleanup.policy", "compact"));
             await FillAsync(compacted, "a.........b...cde....");
-            await compacted.Log.RollAsync();
-            await compacted.Log.CompactAsync();
+            await compacted.Log.Maintenance.RollAsync();
+            await compacted.Log.Maintenance.CompactAsync();
             await FillAsync(compacted, "f");
             return compacted;
         }
@@ -126,7 +126,7 @@ public sealed class FlippedHeaderTests
         LogHarness follower = await LogHarness.StartAsync(configs: ("cleanup.policy", "compact"));
         foreach (ReplicaBatch batch in await leader.ReadBatchesAsync(Offset.Zero))
         {
-            await follower.Log.FollowAsync(new() { Batches = batch.Bytes, MustFlush = true });
+            await follower.Log.Follower.FollowAsync(new() { Batches = batch.Bytes, MustFlush = true });
         }
         return follower;
     }
@@ -134,7 +134,7 @@ public sealed class FlippedHeaderTests
     private static async Task CheckAsync(string kind, int[] bits)
     {
         await using LogHarness whole = await MakeAsync(kind);
-        await whole.Log.CloseAsync();
+        await whole.Log.Files.CloseAsync();
         foreach (string path in whole.Simulated.Find(".log"))
         {
             byte[] bytes = whole.Simulated.Read(path);
@@ -157,14 +157,14 @@ public sealed class FlippedHeaderTests
     {
         await using var logs = new LogManager(disk, whole.Root, whole.Options, whole.Time, NullLogger<LogManager>.Instance);
         PartitionLog log = logs.Get(LogHarness.Topic, 0, whole.Config);
-        await log.RecoverCheckedAsync(_ => whole.Log.LastEpoch);
-        await log.CloseAsync();
+        await log.Replication.RecoverCheckedAsync(_ => whole.Log.LastEpoch);
+        await log.Files.CloseAsync();
         List<(long Offset, TestRecord Record)> records = await whole.ReadAllAsync();
 
         List<(long Offset, TestRecord Record)> read = [];
         for (Offset from = Offset.Zero; from < log.EndOffset; from += 1)
         {
-            using RecordData data = (await log.ReadAsync(from, maxBytes: 10_000)).Data;
+            using RecordData data = (await log.Reads.ReadAsync(from, maxBytes: 10_000)).Data;
             read.AddRange(TestRecord.Decode(data.Bytes));
         }
         Assert.Equal(whole.Log.EndOffset, log.EndOffset);
@@ -174,13 +174,13 @@ public sealed class FlippedHeaderTests
             return;
         }
         Assert.Equal([damaged.Value], records.Except(read).Select(each => each.Offset));
-        Assert.Contains((await log.VerifyAsync()).Damage, range => range.From <= damaged && damaged < range.To);
-        Assert.NotNull(log.DamagedFrom);
+        Assert.Contains((await log.Lookups.VerifyAsync()).Damage, range => range.From <= damaged && damaged < range.To);
+        Assert.NotNull(log.Health.DamagedFrom);
 
-        CopyReader copy = async (from, maxBytes) => (await whole.Log.ReadForReplicaAsync(from, maxBytes)).Data;
+        CopyReader copy = async (from, maxBytes) => (await whole.Log.Reads.ReadForReplicaAsync(from, maxBytes)).Data;
         await new LogScrubber(log, [copy], _ => Task.CompletedTask).ScrubSegmentAsync(damaged);
         Assert.All(disk.Find(".log"), path => Assert.Equal(whole.Simulated.Read(path), disk.Read(path)));
-        Assert.Empty((await log.VerifyAsync()).Damage);
-        Assert.Null(log.DamagedFrom);
+        Assert.Empty((await log.Lookups.VerifyAsync()).Damage);
+        Assert.Null(log.Health.DamagedFrom);
     }
 }

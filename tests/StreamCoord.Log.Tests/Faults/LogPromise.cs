@@ -28,8 +28,8 @@ internal sealed record LogPromise
             );
         }
         Assert.DoesNotContain(read, each => Gone.Contains(each.Record.Value!));
-        Assert.Empty((await log.VerifyAsync()).Damage);
-        Assert.Null(log.DamagedFrom);
+        Assert.Empty((await log.Lookups.VerifyAsync()).Damage);
+        Assert.Null(log.Health.DamagedFrom);
         foreach (var records in read.GroupBy(each => each.Record.Key!).Where(_ => log.Config.IndexesKeys))
         {
             await log.SettleAsync();

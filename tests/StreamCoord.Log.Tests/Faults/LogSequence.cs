@@ -20,7 +20,7 @@ internal sealed class LogSequence(FaultRun<LogPromise> run, PartitionLog log, Ti
         {
             await run.RetryAsync(async () =>
             {
-                await (log.NeedsEpoch ? log.BeginEpochAsync((await log.RecoverAsync()).Next()) : Task.CompletedTask);
+                await (log.NeedsEpoch ? log.Replication.BeginEpochAsync((await log.Files.RecoverAsync()).Next()) : Task.CompletedTask);
                 var record = new Keyed(
                     $"{key}",
                     $"v{_count++}".PadRight(sizeBytes),
@@ -45,14 +45,14 @@ internal sealed class LogSequence(FaultRun<LogPromise> run, PartitionLog log, Ti
     {
         var removed = run.Promised.Kept.FindAll(each => each.Offset >= end);
         run.Promised = run.Promised with { Kept = run.Promised.Kept.RemoveRange(removed) };
-        await run.RetryAsync(() => log.TruncateAsync(new Offset(end)));
+        await run.RetryAsync(() => log.Replication.TruncateAsync(new Offset(end)));
         run.Promised = run.Promised with { Gone = run.Promised.Gone.AddRange(removed.Select(each => each.Value)) };
     }
 
     public async Task DeleteRecordsAsync(long before)
     {
         AllowStart(before);
-        await run.RetryAsync(async () => ThrowIfFailed((await log.DeleteRecordsAsync(new Offset(before))).Message));
+        await run.RetryAsync(async () => ThrowIfFailed((await log.Maintenance.DeleteRecordsAsync(new Offset(before))).Message));
         run.Promised = run.Promised with { Start = (before, before) };
     }
 

@@ -19,16 +19,16 @@ public sealed class LostFileTests
             await harness.RestartAsync();
 
             Assert.Equal(12 + restart, harness.Log.EndOffset.Value);
-            Assert.NotNull(harness.Log.DamagedFrom);
-            Assert.Contains((await harness.Log.VerifyAsync()).Damage, range => range.From <= lost && lost < range.To);
-            Assert.Equal(ErrorCode.CorruptMessage, (await harness.Log.ReadAsync(lost, 1_000)).Error);
+            Assert.NotNull(harness.Log.Health.DamagedFrom);
+            Assert.Contains((await harness.Log.Lookups.VerifyAsync()).Damage, range => range.From <= lost && lost < range.To);
+            Assert.Equal(ErrorCode.CorruptMessage, (await harness.Log.Reads.ReadAsync(lost, 1_000)).Error);
             await harness.AppendAsync(harness.Record("value", "next"));
-            await harness.Log.RollAsync();
-            await harness.Log.MaintainAsync();
+            await harness.Log.Maintenance.RollAsync();
+            await harness.Log.Maintenance.MaintainAsync();
         }
-        await harness.Log.DeleteRecordsAsync(lost + 1);
-        Assert.Empty((await harness.Log.VerifyAsync()).Damage);
-        Assert.Null(harness.Log.DamagedFrom);
+        await harness.Log.Maintenance.DeleteRecordsAsync(lost + 1);
+        Assert.Empty((await harness.Log.Lookups.VerifyAsync()).Damage);
+        Assert.Null(harness.Log.Health.DamagedFrom);
     }
 
     [Theory]
@@ -42,7 +42,7 @@ public sealed class LostFileTests
         await harness.RestartAsync();
 
         Assert.Equal(Offset.Zero, harness.Log.StartOffset);
-        Assert.Equal(Offset.Zero, harness.Log.DamagedFrom);
+        Assert.Equal(Offset.Zero, harness.Log.Health.DamagedFrom);
     }
 
     [Fact]
@@ -64,20 +64,20 @@ public sealed class LostFileTests
     {
         await using LogHarness harness = await LogHarness.StartAsync(configs: ("cleanup.policy", "compact"));
         await harness.AppendAsync(harness.Record("a longer value than the others", "a"));
-        await harness.Io.Appends.RunAsync(() => harness.Log.UnderLock(log => log.Checkpoint(0)));
+        await harness.Io.Appends.RunAsync(() => harness.Log.Files.UnderLock(log => log.Checkpoint(0)));
         foreach (char key in "abcd")
         {
             await harness.AppendAsync(harness.Record("value", $"{key}"));
         }
-        await harness.Log.RollAsync();
-        await harness.Log.CompactAsync();
+        await harness.Log.Maintenance.RollAsync();
+        await harness.Log.Maintenance.CompactAsync();
         List<(long Offset, TestRecord Record)> records = await harness.ReadAllAsync();
 
         harness.Simulated.Delete(harness.Simulated.Find(".snapshot")[^1]);
-        await (isTruncated ? harness.Log.TruncateAsync(new Offset(4)) : harness.RestartAsync());
+        await (isTruncated ? harness.Log.Replication.TruncateAsync(new Offset(4)) : harness.RestartAsync());
 
         Assert.Equal(isTruncated ? records[..^1] : records, await harness.ReadAllAsync());
-        Assert.Null(harness.Log.DamagedFrom);
+        Assert.Null(harness.Log.Health.DamagedFrom);
     }
 
     // Four segments of three batches each, and a checkpoint at the end.
@@ -90,10 +90,10 @@ public sealed class LostFileTests
         {
             await harness.AppendAsync(harness.Record("value", $"{key}"));
         }
-        int batchBytes = (int)harness.Log.KnownSizeBytes!.Value / 12;
-        await harness.Log.MaintainAsync();
-        await harness.Io.Appends.RunAsync(() => harness.Log.UnderLock(log => log.Checkpoint(0)));
-        await harness.Log.CloseAsync();
+        int batchBytes = (int)harness.Log.Files.KnownSizeBytes!.Value / 12;
+        await harness.Log.Maintenance.MaintainAsync();
+        await harness.Io.Appends.RunAsync(() => harness.Log.Files.UnderLock(log => log.Checkpoint(0)));
+        await harness.Log.Files.CloseAsync();
         string path = harness.Simulated.Find(".log")[segment];
         harness.Simulated.Overwrite(path, harness.Simulated.Read(path)[..(Math.Max(batchesLeft, 0) * batchBytes)]);
         if (batchesLeft == Deleted)

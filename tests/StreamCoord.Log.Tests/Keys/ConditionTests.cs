@@ -55,7 +55,10 @@ public sealed class ConditionTests
         await using LogHarness harness = await (isIndexed ? KeyedLog.StartAsync() : LogHarness.StartAsync());
         var request = new AppendRequest(KeyedLog.Batch(new(), new Keyed("a", "1", "key-offset=7")), RequiredAcks.All);
 
-        Assert.Equal(expected, (await harness.Log.AppendInEpochAsync(request with { Conditions = handling }, harness.Log.Epoch)).Error);
+        Assert.Equal(
+            expected,
+            (await harness.Log.Appends.AppendInEpochAsync(request with { Conditions = handling }, harness.Log.Epoch)).Error
+        );
     }
 
     [Fact]
@@ -114,12 +117,12 @@ public sealed class ConditionTests
     public async Task AConflict_IsReportedOnlyOnceItsReasonIsCommitted()
     {
         await using LogHarness harness = await KeyedLog.StartAsync();
-        harness.Log.CommitLimit = Offset.Zero;
+        harness.Log.Replication.CommitLimit = Offset.Zero;
         Task<AppendReply> first = harness.Log.PutAsync(new Keyed("a", "1"));
         Task<AppendReply> second = harness.Log.PutAsync(new Keyed("a", "2", "key-absent"));
-        await harness.Log.AppendAsync(KeyedLog.Batch(new(), new Keyed("b", "1")), RequiredAcks.None);
+        await harness.Log.Appends.AppendAsync(KeyedLog.Batch(new(), new Keyed("b", "1")), RequiredAcks.None);
 
-        harness.Log.EndEpoch(ErrorCode.NotLeaderOrFollower, "Deposed.");
+        harness.Log.Replication.EndEpoch(ErrorCode.NotLeaderOrFollower, "Deposed.");
 
         Assert.All(await Task.WhenAll(first, second), reply => Assert.Equal(ErrorCode.NotLeaderOrFollower, reply.Error));
     }

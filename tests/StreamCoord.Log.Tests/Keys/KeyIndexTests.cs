@@ -22,7 +22,7 @@ public sealed class KeyIndexTests
 
         harness.Log.Config = LogConfig.Default;
         await harness.Log.SettleAsync();
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         Assert.Empty(harness.Simulated.Find(".keys"));
     }
 
@@ -59,12 +59,12 @@ public sealed class KeyIndexTests
     public async Task ARead_WaitsForAWriteThatWasAcknowledgedBeforeItsCommit()
     {
         await using LogHarness harness = await KeyedLog.StartAsync();
-        harness.Log.CommitLimit = Offset.Zero;
-        await harness.Log.AppendAsync(KeyedLog.Batch(new(), new Keyed("a", "1")), RequiredAcks.Leader);
+        harness.Log.Replication.CommitLimit = Offset.Zero;
+        await harness.Log.Appends.AppendAsync(KeyedLog.Batch(new(), new Keyed("a", "1")), RequiredAcks.Leader);
 
         Task<(long, string?)?> reading = harness.Log.LatestAsync("a");
         await harness.Io.Reads.RunAsync(() => { });
-        harness.Log.CommitLimit = new(1);
+        harness.Log.Replication.CommitLimit = new(1);
 
         Assert.Equal((0, "1"), await reading);
     }
@@ -77,7 +77,7 @@ public sealed class KeyIndexTests
     {
         await using LogHarness harness = await KeyedLog.StartAsync();
         await harness.Log.FillAsync(30, keys: 30);
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         string path = harness.Simulated.Find(".keys").Order(StringComparer.Ordinal).First();
         if (damage == "missing")
         {
@@ -102,11 +102,11 @@ public sealed class KeyIndexTests
         await harness.Log.FillAsync(5, keys: 5);
         string path = Assert.Single(harness.Simulated.Find(".keys"));
         byte[] stale = harness.Simulated.Read(path);
-        await harness.Log.TruncateAsync(new(2));
+        await harness.Log.Replication.TruncateAsync(new(2));
         await harness.LeadAsync();
         await harness.Log.PutAsync(new("other", "2"), new("other", "3"));
         await harness.Log.SettleAsync();
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         using (Storage.ILogFile file = harness.Disk.Open(path))
         {
             file.Write(stale, 0);
@@ -125,15 +125,15 @@ public sealed class KeyIndexTests
 
         Assert.Equal(ErrorCode.CorruptMessage, (await harness.Log.AskAsync(history)).Error);
 
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         harness.Disk.Delete(harness.Simulated.Find(".keys")[0]);
         Assert.Equal(ErrorCode.OffsetNotAvailable, (await harness.Log.AskAsync(history)).Error);
         await harness.Log.SettleAsync();
         Assert.Contains("Offsets 3 up to 4 are damaged", harness.Log.Keys.Obstacle, StringComparison.Ordinal);
         Assert.Null((await harness.Log.PutAsync(new Keyed("k1", "6"))).Message);
 
-        await harness.Log.DeleteRecordsAsync(new(4));
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.DeleteRecordsAsync(new(4));
+        await harness.Log.Maintenance.MaintainAsync();
         await harness.Log.SettleAsync();
         Assert.Equal([(5, "5"), (6, "6")], await harness.Log.HistoryAsync("k1"));
     }
@@ -146,7 +146,7 @@ public sealed class KeyIndexTests
         await using LogHarness harness = await KeyedLog.StartAsync(null, (name, value), ("segment.bytes", "500"));
         await harness.Log.FillAsync(300, keys: 3);
 
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         await harness.Log.SettleAsync();
 
         Assert.InRange((await harness.Log.Keys.DescribeAsync()).Entries, 3, 45);
@@ -164,10 +164,10 @@ public sealed class KeyIndexTests
         await leader.Log.FillAsync(10, keys: 10);
         foreach (ReplicaBatch batch in await leader.ReadBatchesAsync(Offset.Zero))
         {
-            await follower.Log.FollowAsync(new FollowedChange { Batches = batch.Bytes, MustFlush = true });
+            await follower.Log.Follower.FollowAsync(new FollowedChange { Batches = batch.Bytes, MustFlush = true });
         }
         await follower.Log.SettleAsync();
-        (follower.Log.CommitLimit, long readBytes) = (new(10), follower.Simulated.ReadBytes);
+        (follower.Log.Replication.CommitLimit, long readBytes) = (new(10), follower.Simulated.ReadBytes);
 
         Assert.Null(await follower.Log.LatestAsync("unknown"));
         Assert.Equal(readBytes, follower.Simulated.ReadBytes);

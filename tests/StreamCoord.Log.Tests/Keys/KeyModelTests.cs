@@ -70,18 +70,18 @@ public sealed class KeyModelTests
                 await harness.CrashAsync(random);
                 break;
             case 1:
-                await (random.Next(2) == 0 ? harness.RestartAsync() : log.CloseAsync());
+                await (random.Next(2) == 0 ? harness.RestartAsync() : log.Files.CloseAsync());
                 break;
             case 2 when !log.Config.Compacts:
-                await log.TruncateAsync(Offset.Max(log.StartOffset, log.EndOffset + -random.Next(15)));
+                await log.Replication.TruncateAsync(Offset.Max(log.StartOffset, log.EndOffset + -random.Next(15)));
                 await harness.LeadAsync();
-                foreach (ProducerDescription open in await log.ReadProducersAsync())
+                foreach (ProducerDescription open in await log.Lookups.ReadProducersAsync())
                 {
                     await log.EndAsync(open.ProducerId, isCommit: false);
                 }
                 break;
             case 3 or 4:
-                await log.MaintainAsync();
+                await log.Maintenance.MaintainAsync();
                 break;
             case 5 or 6:
                 await log.ProduceAsync((step, 0, true), Next());
@@ -90,7 +90,7 @@ public sealed class KeyModelTests
                 break;
             case < 13:
                 var builder = new RecordBatchBuilder { Codec = (CompressionCodec)random.Next(5) };
-                await log.AppendAsync(
+                await log.Appends.AppendAsync(
                     KeyedLog.Batch(builder, Enumerable.Range(0, random.Next(1, 6)).Select(_ => Next())),
                     RequiredAcks.All
                 );

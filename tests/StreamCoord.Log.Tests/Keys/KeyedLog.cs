@@ -42,7 +42,7 @@ internal static class KeyedLog
     }
 
     public static Task<AppendReply> PutAsync(this PartitionLog log, params IEnumerable<Keyed> records) =>
-        log.AppendAsync(Batch(new(), records), RequiredAcks.All);
+        log.Appends.AppendAsync(Batch(new(), records), RequiredAcks.All);
 
     /// <summary>Appends as an idempotent producer, which may be in a transaction.</summary>
     public static Task<AppendReply> ProduceAsync(
@@ -51,7 +51,7 @@ internal static class KeyedLog
         Keyed record
     )
     {
-        log.Transactions.TryAdmit(log.Transactions.Begin(producer.Id, 0));
+        log.Appends.Transactions.TryAdmit(log.Appends.Transactions.Begin(producer.Id, 0));
         var builder = new RecordBatchBuilder
         {
             ProducerId = producer.Id,
@@ -59,11 +59,11 @@ internal static class KeyedLog
             BaseSequence = producer.Sequence,
             IsTransactional = producer.IsInTransaction,
         };
-        return log.AppendAsync(Batch(builder, record), RequiredAcks.All);
+        return log.Appends.AppendAsync(Batch(builder, record), RequiredAcks.All);
     }
 
     public static Task EndAsync(this PartitionLog log, long producerId, bool isCommit) =>
-        log.AppendMarkerAsync(new ProducerMarker(producerId, 0, isCommit, CoordinatorEpoch: 1));
+        log.Appends.AppendMarkerAsync(new ProducerMarker(producerId, 0, isCommit, CoordinatorEpoch: 1));
 
     /// <summary>Writes one record for each number, with the number as its value, and lets the index keep up.</summary>
     public static async Task FillAsync(this PartitionLog log, int count, int keys)

@@ -74,7 +74,7 @@ public sealed class BulkWorkTests
         using var released = new ManualResetEventSlim();
         await using LogHarness harness = await LogHarness.StartAsync(_disk, options: new LogOptions { AppendThreads = 4 });
         PartitionLog[] heavy = [.. Enumerable.Range(1, 8).Select(harness.LogOf)];
-        await Task.WhenAll(heavy.Select(log => log.BeginEpochAsync(new LeaderEpoch(1))));
+        await Task.WhenAll(heavy.Select(log => log.Replication.BeginEpochAsync(new LeaderEpoch(1))));
         int stuckCount = 0;
         _disk.OnWriteOut = () =>
         {
@@ -82,7 +82,7 @@ public sealed class BulkWorkTests
             released.Wait(RealTime.Limit(seconds: 60));
         };
         Task<AppendReply>[] large = Array.ConvertAll(heavy, log =>
-            log.AppendAsync(TestRecord.Batch(harness.Record(new string('v', 400_000))), RequiredAcks.All)
+            log.Appends.AppendAsync(TestRecord.Batch(harness.Record(new string('v', 400_000))), RequiredAcks.All)
         );
         // Only one fits in the window. The others follow because it hangs, so that a stall is noticed.
         await Poll.UntilAsync(() => Volatile.Read(ref stuckCount) >= 3);
@@ -106,12 +106,12 @@ public sealed class BulkWorkTests
 
         for (int i = 0; i < 45; i++)
         {
-            await harness.Log.AppendAsync(TestRecord.Batch(record), RequiredAcks.Leader);
+            await harness.Log.Appends.AppendAsync(TestRecord.Batch(record), RequiredAcks.Leader);
             unflushedMax = Math.Max(unflushedMax, (harness.Log.EndOffset - harness.Log.FlushedOffset) * LargeBytes);
         }
         released.Set();
         await behind;
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
 
         Assert.InRange(unflushedMax, DiskScheduler.UnflushedBytesMin / 2, DiskScheduler.UnflushedBytesMin + LargeBytes);
         Assert.Equal(0, harness.Manager.Scheduler.UnflushedBytes);
@@ -125,21 +125,22 @@ public sealed class BulkWorkTests
         var flushing = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
         _disk.OnWriteOut = () => _ = flushing.TrySetResult() && released.Wait(RealTime.Limit(seconds: 60));
         await AppendAsync();
-        harness.Log.WantFlush();
+        harness.Log.Reads.WantFlush();
         await flushing.Task;
         await AppendAsync();
         await harness.Io.Appends.RunAsync(DiskClaim.Last, () => { });
-        bool waitsAtFirst = harness.Log.Demand.MustFlush;
+        bool waitsAtFirst = harness.Log.Files.Demand.MustFlush;
 
         harness.Time.Advance(1.1 * LogDemand.BackgroundFlushTimeMax);
-        (bool, DiskClass) later = (harness.Log.Demand.MustFlush, harness.Log.Demand.Write(sizeBytes: 1, flushes: false).Class);
+        (bool, DiskClass) later = (harness.Log.Files.Demand.MustFlush, harness.Log.Files.Demand.Write(sizeBytes: 1, flushes: false).Class);
         released.Set();
 
         Assert.False(waitsAtFirst);
         Assert.Equal((true, DiskClass.Bulk), later);
-        await Poll.UntilAsync(() => harness.Log.HighWatermark > Offset.Zero && !harness.Log.Demand.MustFlush);
+        await Poll.UntilAsync(() => harness.Log.HighWatermark > Offset.Zero && !harness.Log.Files.Demand.MustFlush);
 
-        Task AppendAsync() => harness.Log.AppendAsync(TestRecord.Batch(harness.Record(new string('v', LargeBytes))), RequiredAcks.Leader);
+        Task AppendAsync() =>
+            harness.Log.Appends.AppendAsync(TestRecord.Batch(harness.Record(new string('v', LargeBytes))), RequiredAcks.Leader);
     }
 
     [Fact]
@@ -150,7 +151,7 @@ public sealed class BulkWorkTests
         {
             await harness.AppendAsync(harness.Record(new string('v', LargeBytes)));
         }
-        await harness.Log.CloseAsync();
+        await harness.Log.Files.CloseAsync();
         harness.Simulated.FlipBit(harness.Simulated.Find(".log").Single(), position: 5 * LargeBytes / 2, bit: 0);
 
         (await FetchAsync(0)).Data.Dispose();
@@ -161,12 +162,18 @@ public sealed class BulkWorkTests
         Assert.Equal(ErrorCode.CorruptMessage, (await FetchAsync(2)).Error);
 
         Task<FetchReply> FetchAsync(long offset) =>
-            harness.Log.FetchAsync(new Offset(offset), 1_000_000, IsolationLevel.ReadUncommitted, int.MaxValue, ReadMode.InlineOrFiles);
+            harness.Log.Reads.ReadAsync(
+                new Offset(offset),
+                1_000_000,
+                IsolationLevel.ReadUncommitted,
+                int.MaxValue,
+                ReadMode.InlineOrFiles
+            );
 
         async Task<RecordData?> LocateAsync(long offset)
         {
             await harness.Io.Reads.RunAsync(DiskClaim.Bulk, () => { });
-            return harness.Log.TryLocate(new Offset(offset), 1_000_000, IsolationLevel.ReadUncommitted)?.Data;
+            return harness.Log.Reads.TryLocate(new Offset(offset), 1_000_000, IsolationLevel.ReadUncommitted)?.Data;
         }
     }
 

@@ -74,7 +74,7 @@ public sealed class DiskSpaceTests
         Fill();
         await harness.Manager.CheckSpaceAsync();
 
-        await harness.Log.MaintainAsync();
+        await harness.Log.Maintenance.MaintainAsync();
         await harness.Manager.CheckSpaceAsync();
 
         Assert.Equal(DiskLevel.Normal, harness.Manager.Space.Level);

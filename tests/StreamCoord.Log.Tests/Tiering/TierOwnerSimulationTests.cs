@@ -106,12 +106,15 @@ public sealed class TierOwnerSimulationTests
             for (int i = random.Next(8); i > 0; i--)
             {
                 var record = new TestRecord($"{random.Next(10)}", $"{random.Next()}", cluster.NowMs);
-                site.Records.Add((await site.Node!.Log.AppendAsync(TestRecord.Batch(record), RequiredAcks.All)).BaseOffset.Value, record);
+                site.Records.Add(
+                    (await site.Node!.Log.Appends.AppendAsync(TestRecord.Batch(record), RequiredAcks.All)).BaseOffset.Value,
+                    record
+                );
             }
             if (!cluster.Config.Compacts && random.Next(6) == 0)
             {
                 PartitionLog log = site.Node!.Log;
-                await log.DeleteRecordsAsync(new(random.NextInt64(log.StartOffset.Value, log.EndOffset.Value + 1)));
+                await log.Maintenance.DeleteRecordsAsync(new(random.NextInt64(log.StartOffset.Value, log.EndOffset.Value + 1)));
             }
         }
 

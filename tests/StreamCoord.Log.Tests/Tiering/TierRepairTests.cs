@@ -19,7 +19,7 @@ public sealed class TierRepairTests
         Damage(cluster, damaged);
 
         node.Log.Config = cluster.Config with { LocalRetentionBytes = 0 };
-        await node.Log.MaintainAsync();
+        await node.Log.Maintenance.MaintainAsync();
         Assert.Equal(Offset.Zero, node.Log.LocalStartOffset);
         await node.SettleAsync();
 
@@ -58,7 +58,7 @@ public sealed class TierRepairTests
 
         var follower = new ReplicaRecords(Offset.Zero, (key, from, to) => ReplicaRecords.UploadFromAsync(old.Log, key, from, to, Stop));
         leader.Writer.ListFollowers = () => Task.FromResult<IReadOnlyList<ReplicaRecords>>([follower]);
-        Assert.Equal(ErrorCode.KafkaStorageError, (await leader.Log.ReadAsync(Offset.Zero, 1)).Error);
+        Assert.Equal(ErrorCode.KafkaStorageError, (await leader.Log.Reads.ReadAsync(Offset.Zero, 1)).Error);
         await leader.SettleAsync();
 
         Assert.Equal(50, (await leader.ReadAsync()).Count);
@@ -101,8 +101,8 @@ public sealed class TierRepairTests
             "min.cleanable.dirty.ratio=0"
         );
         TieredNode node = await cluster.Add().LeadAsync();
-        await node.Log.AppendAsync(TestRecord.Batch(new TestRecord("gone", "value", cluster.NowMs)), RequiredAcks.All);
-        await node.Log.AppendAsync(TestRecord.Batch(new TestRecord("gone", null, cluster.NowMs)), RequiredAcks.All);
+        await node.Log.Appends.AppendAsync(TestRecord.Batch(new TestRecord("gone", "value", cluster.NowMs)), RequiredAcks.All);
+        await node.Log.Appends.AppendAsync(TestRecord.Batch(new TestRecord("gone", null, cluster.NowMs)), RequiredAcks.All);
         bool HasTombstone(List<(long Offset, TestRecord Record)> read) => read.Exists(each => each.Offset == 1);
 
         while (node.Log.LocalStartOffset.Value < 2)
@@ -132,7 +132,7 @@ public sealed class TierRepairTests
         TieredNode node = await cluster.Add(before.Disk.Crash(new Random(TestSeed.Next()))).LeadAsync();
         node.Link.IsBucketFull = true;
 
-        await node.Log.DeleteRecordsAsync(new(5));
+        await node.Log.Maintenance.DeleteRecordsAsync(new(5));
         await node.SettleAsync();
         await node.SweepAsync();
         Assert.Equal(

@@ -58,11 +58,11 @@ public sealed class TierSimulationTests
                 if (!cluster.Config.Compacts && random.Next(8) == 0)
                 {
                     _deletedTo = random.NextInt64(_deletedTo, _leader.Log.LastStableOffset.Value + 1);
-                    await _leader.Log.DeleteRecordsAsync(new(_deletedTo));
+                    await _leader.Log.Maintenance.DeleteRecordsAsync(new(_deletedTo));
                 }
                 faults += await WorkUntilFaultAsync() ? 1 : 0;
                 await (random.Next(3) == 0 && _stalled.TryDequeue(out Func<Task>? resume) ? resume() : Task.CompletedTask);
-                await _leader.Log.MaintainAsync();
+                await _leader.Log.Maintenance.MaintainAsync();
                 await CheckAsync();
             }
             await Task.WhenAll(_stalled.Select(resume => resume()));
@@ -94,7 +94,7 @@ public sealed class TierSimulationTests
             records.Index().ToList().ForEach(each => target.Add(reply.BaseOffset.Value + each.Index, each.Item));
 
             Task<AppendReply> AppendAsync(int sequence) =>
-                _leader.Log.AppendAsync(
+                _leader.Log.Appends.AppendAsync(
                     TestRecord.Batch(
                         new RecordBatchBuilder
                         {
@@ -114,7 +114,9 @@ public sealed class TierSimulationTests
         {
             Assert.Null(
                 (
-                    await _leader.Log.AppendMarkerAsync(new(ProducerId: producer, ProducerEpoch: 0, IsCommit: commits, CoordinatorEpoch: 0))
+                    await _leader.Log.Appends.AppendMarkerAsync(
+                        new(ProducerId: producer, ProducerEpoch: 0, IsCommit: commits, CoordinatorEpoch: 0)
+                    )
                 ).Message
             );
             _open[producer].Where(_ => commits).ToList().ForEach(each => _committed.Add(each.Key, each.Value));
@@ -200,7 +202,7 @@ public sealed class TierSimulationTests
             await _leader.SweepAsync();
 
             Assert.InRange(await CheckAsync(), 0, cluster.Config.Compacts ? 10 : int.MaxValue);
-            Assert.InRange(_leader.Log.KnownSizeBytes!.Value, 0, 1_200);
+            Assert.InRange(_leader.Log.Files.KnownSizeBytes!.Value, 0, 1_200);
             Assert.Empty(await new TierVerifier(_leader.Tier, TieredCluster.Partition).RunAsync(default));
             HashSet<string> used = [];
             await _leader.Tier.ListAsync(_leader.Writer.Manifest.Entries, entry => used.Add(entry.Key)).CountAsync();

@@ -20,18 +20,18 @@ public sealed class TierTests
         await (await node.LeadAsync()).WriteAsync([42, 43]);
         await node.SettleAsync();
         await (await node.LeadAsync()).WriteAsync([44]);
-        await node.Log.DeleteRecordsAsync(new(1));
+        await node.Log.Maintenance.DeleteRecordsAsync(new(1));
 
         long[] asked = [-1, -2, -3, -4, -5, -6, cluster.NowMs + 17, cluster.NowMs + 501];
-        OffsetReply[] found = await Task.WhenAll(asked.Select(timestamp => node.Log.FindOffsetAsync(timestamp)));
+        OffsetReply[] found = await Task.WhenAll(asked.Select(timestamp => node.Log.Lookups.FindOffsetAsync(timestamp)));
 
         Assert.Equal(
             [(45, 3), (1, 1), (41, 1), (44, 3), (43, 2), (44, 3), (17, 1), (-1, -1)],
             found.Select(each => ((int)each.Offset.Value, each.LeaderEpoch.Value))
         );
-        Assert.Equal(new EpochStart(new(1), new(42)), await node.Log.FindEpochEndAsync(new(1)));
-        Assert.InRange(await node.Log.FindTimestampAsync(new(17)) - cluster.NowMs, 17, 22);
-        Assert.Equal(ErrorCode.OffsetOutOfRange, (await node.Log.ReadAsync(Offset.Zero, 1)).Error);
+        Assert.Equal(new EpochStart(new(1), new(42)), await node.Log.Lookups.FindEpochEndAsync(new(1)));
+        Assert.InRange(await node.Log.Lookups.FindTimestampAsync(new(17)) - cluster.NowMs, 17, 22);
+        Assert.Equal(ErrorCode.OffsetOutOfRange, (await node.Log.Reads.ReadAsync(Offset.Zero, 1)).Error);
     }
 
     /// <summary>A directory lists a file under a temporary name while it is written, and after a crash.</summary>
@@ -63,16 +63,16 @@ public sealed class TierTests
         await node.WriteAsync([50]);
 
         await Assert.ThrowsAsync<TierException>(node.SettleAsync);
-        await node.Log.MaintainAsync();
+        await node.Log.Maintenance.MaintainAsync();
         Assert.Equal(
             (ErrorCode.KafkaStorageError, ErrorCode.None),
-            ((await node.Log.ReadAsync(new(7), 1)).Error, (await node.Log.ReadAsync(new(50), 1)).Error)
+            ((await node.Log.Reads.ReadAsync(new(7), 1)).Error, (await node.Log.Reads.ReadAsync(new(50), 1)).Error)
         );
 
         cluster.Time.Advance(TimeSpan.FromSeconds(11));
         await node.Writer.RetainAsync(Stop);
-        await node.Log.MaintainAsync();
-        Assert.Equal((51, 0), (node.Log.StartOffset.Value, node.Log.KnownSizeBytes));
+        await node.Log.Maintenance.MaintainAsync();
+        Assert.Equal((51, 0), (node.Log.StartOffset.Value, node.Log.Files.KnownSizeBytes));
     }
 
     [Fact]
@@ -111,7 +111,7 @@ public sealed class TierTests
         }
 
         cluster.Shared.Objects.Clear();
-        FetchReply reply = await node.Log.ReadAsync(Offset.Zero, 1);
+        FetchReply reply = await node.Log.Reads.ReadAsync(Offset.Zero, 1);
         Assert.Equal(ErrorCode.KafkaStorageError, reply.Error);
         Assert.Contains($"'{key}' is missing", reply.Message);
 
@@ -210,13 +210,13 @@ public sealed class TierTests
         await node.SettleAsync();
         Assert.Equal(0, cluster.Shared.Gets);
 
-        await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => node.Log.ReadAsync(new(200), Mebibyte)));
+        await Task.WhenAll(Enumerable.Range(0, 5).Select(_ => node.Log.Reads.ReadAsync(new(200), Mebibyte)));
         Assert.Equal(2, cluster.Shared.Gets);
-        Assert.Null(node.Log.TryDownload(new(200)));
+        Assert.Null(node.Log.Tier.TryDownload(new(200)));
 
         Assert.Equal(320, (await node.ReadAsync(Mebibyte)).Count);
         Assert.InRange(cluster.Shared.Gets, 8, 14);
-        FetchReply[] crowd = await Task.WhenAll(Enumerable.Range(0, 320).Select(offset => node.Log.ReadAsync(new(offset), 1)));
+        FetchReply[] crowd = await Task.WhenAll(Enumerable.Range(0, 320).Select(offset => node.Log.Reads.ReadAsync(new(offset), 1)));
         Assert.Equal(Enumerable.Range(0, 320), crowd.Select(reply => (int)TestRecord.Decode(reply.Data.Bytes).Single().Offset));
         Assert.InRange(node.Tier.Batches.SizeBytes, 1, cluster.Options.CacheBytes);
     }

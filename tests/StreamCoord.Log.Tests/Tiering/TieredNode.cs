@@ -95,9 +95,9 @@ internal sealed class TieredNode : IAsyncDisposable
     public async Task<TieredNode> LeadAsync(bool catchesUp = false)
     {
         var epoch = new LeaderEpoch(++_cluster.Epoch);
-        await Log.RecoverAsync();
+        await Log.Files.RecoverAsync();
         await (catchesUp ? TierWriter.CatchUpAsync(Log, epoch) : Task.CompletedTask);
-        await Log.BeginEpochAsync(epoch);
+        await Log.Replication.BeginEpochAsync(epoch);
         Writer = await TierWriter.OpenAsync(Log, epoch, default);
         return this;
     }
@@ -106,17 +106,22 @@ internal sealed class TieredNode : IAsyncDisposable
     public async Task<TieredNode> ReplicateAsync(Random random)
     {
         await using TieredNode follower = _cluster.Add();
-        Offset from = Offset.Max(Log.LocalStartOffset, Log.TieredEnd);
+        Offset from = Offset.Max(Log.LocalStartOffset, Log.Tier.TieredEnd);
         var change = new FollowedChange
         {
             BeginAt = from,
             ReadableFrom = Log.StartOffset,
-            Producers = await Log.SnapshotProducersAsync(from),
+            Producers = await Log.Lookups.SnapshotProducersAsync(from),
             MustFlush = true,
         };
         do
         {
-            await follower.Log.FollowAsync(change with { Batches = (await Log.ReadForReplicaAsync(from, 1_000)).Data.Bytes });
+            await follower.Log.Follower.FollowAsync(
+                change with
+                {
+                    Batches = (await Log.Reads.ReadForReplicaAsync(from, 1_000)).Data.Bytes,
+                }
+            );
         } while ((from = follower.Log.EndOffset) < Log.EndOffset);
         return _cluster.Add(follower.Disk.Crash(random));
     }
@@ -127,7 +132,7 @@ internal sealed class TieredNode : IAsyncDisposable
         {
             Assert.Null(
                 (
-                    await Log.AppendAsync(
+                    await Log.Appends.AppendAsync(
                         TestRecord.Batch(new TestRecord("k", $"{value}".PadRight(padding), _cluster.NowMs + value)),
                         RequiredAcks.All
                     )
@@ -141,7 +146,7 @@ internal sealed class TieredNode : IAsyncDisposable
     {
         while (await Writer.UploadAsync(default) > 0) { }
         await Writer.RetainAsync(default);
-        await Log.MaintainAsync();
+        await Log.Maintenance.MaintainAsync();
         await (Writer.IsCheckDue ? Writer.CheckAsync(default) : Task.CompletedTask);
     }
 

@@ -51,9 +51,9 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         Thread maintenance = await _harness.Io.Maintenance.RunAsync(() => Thread.CurrentThread);
         int unlockedCount = 0;
         _harness.Simulated.OnFlush = () =>
-            Interlocked.Add(ref unlockedCount, Thread.CurrentThread == maintenance && !_harness.Log.Writer.IsHeld ? 1 : 0);
+            Interlocked.Add(ref unlockedCount, Thread.CurrentThread == maintenance && !_harness.Log.Files.Writer.IsHeld ? 1 : 0);
 
-        await _harness.Log.MaintainAsync();
+        await _harness.Log.Maintenance.MaintainAsync();
 
         Assert.InRange(unlockedCount, others.Length, int.MaxValue);
         Assert.InRange((await _harness.ReadAllAsync()).Count, 0, 1);
@@ -85,7 +85,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         _harness.Simulated.OnFlush = flush.Block;
 
         Task[] writes = await InOneRoundAsync<Task>(() =>
-            [WriteAsync(logs[0], leads), _harness.Log.AppendAsync(Batch(), RequiredAcks.Leader), WriteAsync(logs[1], leads)]
+            [WriteAsync(logs[0], leads), _harness.Log.Appends.AppendAsync(Batch(), RequiredAcks.Leader), WriteAsync(logs[1], leads)]
         );
         await flush.Reached;
 
@@ -170,7 +170,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         IdleThreads.Await(_harness.Io.Appends);
 
         spare.Offer();
-        Task<Thread> resumer = WhenResumed(log.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.Leader)), () =>
+        Task<Thread> resumer = WhenResumed(log.Appends.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.Leader)), () =>
             Thread.CurrentThread
         );
         spare.RunBorrowed();
@@ -183,15 +183,15 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     public async Task AppendsThatFollowersCommitTogether_AreResumedLastFirst()
     {
         PartitionLog log = (await OpenAsync(1, leads: true))[0];
-        log.CommitLimit = Start;
+        log.Replication.CommitLimit = Start;
         Task<AppendReply>[] appends = await InOneRoundAsync(() =>
-            Enumerable.Range(0, 50).Select(_ => log.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.All)))
+            Enumerable.Range(0, 50).Select(_ => log.Appends.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.All)))
         );
         await _harness.Io.Appends.RunAsync(() => { });
         int count = 0;
         Task<int>[] turns = [.. appends.Select(append => WhenResumed(append, () => Interlocked.Increment(ref count)))];
 
-        log.CommitLimit = log.EndOffset;
+        log.Replication.CommitLimit = log.EndOffset;
 
         Assert.Equal(Enumerable.Range(1, 50).Reverse(), await Task.WhenAll(turns));
     }
@@ -218,10 +218,10 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     public async Task ARound_IsLimitedByTheSizeOfItsWrites(bool isReplicated, int valueBytes, int flushCount)
     {
         PartitionLog[] logs = await OpenAsync(7, leads: true);
-        Array.ForEach(logs, log => log.CommitLimit = isReplicated ? Start + 1 : log.CommitLimit);
+        Array.ForEach(logs, log => log.Replication.CommitLimit = isReplicated ? Start + 1 : log.Replication.CommitLimit);
         int before = _harness.Simulated.FlushCount;
 
-        await Task.WhenAll(await InOneRoundAsync(() => logs.Select(log => log.AppendAsync(Batch(valueBytes), RequiredAcks.All))));
+        await Task.WhenAll(await InOneRoundAsync(() => logs.Select(log => log.Appends.AppendAsync(Batch(valueBytes), RequiredAcks.All))));
 
         Assert.Equal(flushCount, _harness.Simulated.FlushCount - before);
         Assert.All(await CrashAsync(logs.Length), end => Assert.Equal(Start + 1, end));
@@ -236,8 +236,8 @@ public sealed class WriteRoundsTests : IAsyncLifetime
 
         Task<AppendReply>[] appends = await InOneRoundAsync<Task<AppendReply>>(() =>
             [
-                log.AppendInlineAsync(new AppendRequest(Batch(200_000), RequiredAcks.All)),
-                log.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.Leader)),
+                log.Appends.AppendInlineAsync(new AppendRequest(Batch(200_000), RequiredAcks.All)),
+                log.Appends.AppendInlineAsync(new AppendRequest(Batch(), RequiredAcks.Leader)),
             ]
         );
 
@@ -294,7 +294,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
             await harness.CrashAsync(random);
             for (int i = 0; i < LogCount; i++)
             {
-                await harness.LogOf(i + 1).RecoverAsync();
+                await harness.LogOf(i + 1).Files.RecoverAsync();
                 Assert.InRange(harness.LogOf(i + 1).EndOffset - acknowledged[i], 0, 1);
             }
         }
@@ -304,7 +304,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
 
     // Appends as the Kafka gateway does. Returns the thread that delivers the result.
     private static Task<Thread> FindResumerAsync(PartitionLog log, RecordData batch) =>
-        WhenResumed(log.AppendInlineAsync(new AppendRequest(batch, RequiredAcks.All)), () => Thread.CurrentThread);
+        WhenResumed(log.Appends.AppendInlineAsync(new AppendRequest(batch, RequiredAcks.All)), () => Thread.CurrentThread);
 
     private static Task<T> WhenResumed<T>(Task append, Func<T> look) =>
         append.ContinueWith(_ => look(), CancellationToken.None, TaskContinuationOptions.ExecuteSynchronously, TaskScheduler.Default);
@@ -315,13 +315,13 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         RecordData batch = Batch();
         if (leads)
         {
-            return (await log.AppendAsync(batch, RequiredAcks.All)).Error == ErrorCode.None;
+            return (await log.Appends.AppendAsync(batch, RequiredAcks.All)).Error == ErrorCode.None;
         }
         BatchPatch.SetBaseOffset(batch.Bytes.Span, log.EndOffset);
         BatchPatch.SetLeaderEpoch(batch.Bytes.Span, Epoch);
         try
         {
-            await log.FollowAsync(new FollowedChange { Batches = batch.Bytes, MustFlush = true });
+            await log.Follower.FollowAsync(new FollowedChange { Batches = batch.Bytes, MustFlush = true });
             return true;
         }
         catch (IOException)
@@ -332,7 +332,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
 
     private static async Task<Offset> WriteUntilFailureAsync(PartitionLog log, bool leads)
     {
-        await log.BeginEpochAsync(Epoch);
+        await log.Replication.BeginEpochAsync(Epoch);
         Offset acknowledged = Offset.Zero;
         while (await WriteAsync(log, leads))
         {
@@ -349,7 +349,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
         PartitionLog[] logs = [.. Enumerable.Range(1, count).Select(_harness.LogOf)];
         foreach (PartitionLog log in logs)
         {
-            await log.BeginEpochAsync(Epoch);
+            await log.Replication.BeginEpochAsync(Epoch);
             Assert.True(await WriteAsync(log, leads));
         }
         return logs;
@@ -371,7 +371,7 @@ public sealed class WriteRoundsTests : IAsyncLifetime
     {
         await _harness.CrashAsync(new Random(TestSeed.Next()));
         PartitionLog[] logs = [.. Enumerable.Range(1, logCount).Select(_harness.LogOf)];
-        await Task.WhenAll(logs.Select(log => log.RecoverAsync()));
+        await Task.WhenAll(logs.Select(log => log.Files.RecoverAsync()));
         return [.. logs.Select(log => log.EndOffset)];
     }
 
@@ -403,9 +403,9 @@ public sealed class WriteRoundsTests : IAsyncLifetime
 
         public bool Write()
         {
-            lock (log.Writer)
+            lock (log.Files.Writer)
             {
-                log.Truncate(Start, ErrorCode.NotLeaderOrFollower, "The log was truncated.");
+                log.Files.Truncate(Start, ErrorCode.NotLeaderOrFollower, "The log was truncated.");
             }
             return true;
         }

@@ -46,7 +46,7 @@ internal static class KeyReads
                 // A write that has timed out, or that an earlier leader has accepted, has no claim but may still be committed.
                 for (Offset end = log.EndOffset; log.HighWatermark < end; )
                 {
-                    await log.WaitForRecordsAsync(end + -1, timeout.Token);
+                    await log.Reads.WaitForRecordsAsync(end + -1, timeout.Token);
                 }
             }
             (KeysReply reply, IReadOnlyCollection<UndecidedTransaction> skipped) = await log.Keys.ReadAsync(request, timeout.Token);
@@ -101,7 +101,7 @@ internal static class KeyReads
         foreach (UndecidedTransaction transaction in skipped.Where(transaction => !log.Keys.IsDecided(transaction)))
         {
             ListTransactionsReply known = await (
-                log.Transactions.FindTransactionalId(transaction.ProducerId) is { } id
+                log.Appends.Transactions.FindTransactionalId(transaction.ProducerId) is { } id
                     ? DescribeAsync(grains, id)
                     : all ??= grains.GetGrain<ITransactionCatalogueGrain>(0).List()
             ).WaitAsync(cancellationToken);

@@ -91,7 +91,7 @@ internal sealed partial class LeaderAppends(
         // An open transaction blocks read_committed consumers, so it must be able to end on a full disk too.
         AppendReply reply = replica.CheckAppend(RequiredAcks.All, mayUseReserve: true) is var (error, message)
             ? AppendReply.Refused(error, message)
-            : await replica.Log.Stalls.WaitAsync(replica.Log.AppendMarkerAsync(marker));
+            : await replica.Log.Stalls.WaitAsync(replica.Log.Appends.AppendMarkerAsync(marker));
         return new MarkerReply(reply.Error, reply.Message);
     }
 
@@ -113,7 +113,7 @@ internal sealed partial class LeaderAppends(
     )
     {
         TransactionReply admitted = TransactionalWriter.Of(request.Data.Bytes.Span, transactionalId, enters: true) is { } writer
-            ? await TransactionInquiry.AdmitAsync(grains, writer, new(partition, replica.Log.Transactions, replica.Doubts))
+            ? await TransactionInquiry.AdmitAsync(grains, writer, new(partition, replica.Log.Appends.Transactions, replica.Doubts))
             : TransactionReply.Done;
         return admitted.Error == ErrorCode.None
             ? await ValidateAsync(partition.Topic, replica, request)
@@ -122,7 +122,7 @@ internal sealed partial class LeaderAppends(
 
     // Only the service's own writers name an epoch. A topic's checks do not apply to them.
     private Task<AppendReply> ValidateAsync(string topic, PartitionReplica replica, AppendRequest request) =>
-        request.Term is not null ? replica.Log.AppendInlineAsync(request)
+        request.Term is not null ? replica.Log.Appends.AppendInlineAsync(request)
         : replica.Log.Config.IndexesKeys || !replica.Row.HasOneCopy
             ? ConfirmRefusalAsync(replica, checks.AppendAsync(topic, replica, request))
         : checks.AppendAsync(topic, replica, request);
@@ -135,7 +135,7 @@ internal sealed partial class LeaderAppends(
         bool hasReadLog =
             reply.Conflicts is not null
             || reply.Error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidTxnState
-            || (reply.Error == ErrorCode.PolicyViolation && replica.Log.Refusal is not null);
+            || (reply.Error == ErrorCode.PolicyViolation && replica.Log.Maintenance.Refusal is not null);
         return hasReadLog && replica.CheckRead() is var (_, message) ? AppendReply.Refused(ErrorCode.NotLeaderOrFollower, message) : reply;
     }
 }

@@ -32,10 +32,10 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
             )
             : null;
 
-    public Task? TryDownload(TopicPartition partition, Offset from) => Find(partition)?.Log.TryDownload(from);
+    public Task? TryDownload(TopicPartition partition, Offset from) => Find(partition)?.Log.Tier.TryDownload(from);
 
     public FetchReply? TryLocate(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation) =>
-        Find(partition) is { CommittedKnown.IsCompleted: true } replica ? replica.Log.TryLocate(from, maxBytes, isolation) : null;
+        Find(partition) is { CommittedKnown.IsCompleted: true } replica ? replica.Log.Reads.TryLocate(from, maxBytes, isolation) : null;
 
     /// <inheritdoc/>
     public PartitionRange? TryGetRange(TopicPartition partition)
@@ -51,7 +51,7 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
 
     /// <inheritdoc/>
     public Task? TryWait(TopicPartition partition, Offset above, IsolationLevel isolation, CancellationToken cancellationToken) =>
-        Find(partition)?.Log.WaitForRecordsAsync(above, isolation, cancellationToken);
+        Find(partition)?.Log.Reads.WaitForRecordsAsync(above, isolation, cancellationToken);
 
     /// <summary>Reads from a follower replica.</summary>
     internal static async Task<FetchReply> ReadAsync(
@@ -68,7 +68,7 @@ internal sealed class LocalFollowers(ReplicaRegistry replicas, ITopicNames names
         {
             return Ahead(log, from, log.HighWatermark, log.StartOffset);
         }
-        FetchReply reply = await log.FetchAsync(from, maxBytes, isolation, batchBytesMax, mode);
+        FetchReply reply = await log.Reads.ReadAsync(from, maxBytes, isolation, batchBytesMax, mode);
         // Checked after the read, because the log may have grown. Only the leader knows whether an offset beyond this log's end exists.
         return reply.Error is ErrorCode.None or ErrorCode.OffsetOutOfRange && from > reply.HighWatermark && from <= log.EndOffset
             ? Ahead(log, from, reply.HighWatermark, reply.LogStartOffset)

@@ -75,10 +75,10 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
             if (
                 replica is not null
                 && TransactionalWriter.Of(batch.Span, transactionalId, enters) is { } writer
-                && !replica.Log.Transactions.IsKnown(writer.ProducerId, writer.ProducerEpoch)
+                && !replica.Log.Appends.Transactions.IsKnown(writer.ProducerId, writer.ProducerEpoch)
             )
             {
-                unknown.Add((i, writer, new(partition, replica.Log.Transactions, replica.Doubts)));
+                unknown.Add((i, writer, new(partition, replica.Log.Appends.Transactions, replica.Doubts)));
             }
         }
         // A correct producer has one identity in all its batches.
@@ -112,15 +112,15 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
         FindReadable(partition) is { } replica
             ? PartitionFailures.GuardAsync(
                 partition,
-                () => replica.Log.FetchAsync(from, maxBytes, isolation, batchBytesMax, mode),
+                () => replica.Log.Reads.ReadAsync(from, maxBytes, isolation, batchBytesMax, mode),
                 PartitionFailures.RefuseFetch
             )
             : null;
 
-    public Task? TryDownload(TopicPartition partition, Offset from) => Find(partition)?.Log.TryDownload(from);
+    public Task? TryDownload(TopicPartition partition, Offset from) => Find(partition)?.Log.Tier.TryDownload(from);
 
     public FetchReply? TryLocate(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation) =>
-        FindReadable(partition)?.Log.TryLocate(from, maxBytes, isolation);
+        FindReadable(partition)?.Log.Reads.TryLocate(from, maxBytes, isolation);
 
     /// <inheritdoc/>
     public PartitionRange? TryGetRange(TopicPartition partition)
@@ -136,7 +136,7 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
 
     /// <inheritdoc/>
     public Task? TryWait(TopicPartition partition, Offset above, IsolationLevel isolation, CancellationToken cancellationToken) =>
-        FindReadable(partition)?.Log.WaitForRecordsAsync(above, isolation, cancellationToken);
+        FindReadable(partition)?.Log.Reads.WaitForRecordsAsync(above, isolation, cancellationToken);
 
     /// <inheritdoc/>
     public IReadOnlyList<CopyEnd> FindInSync(TopicPartition partition)

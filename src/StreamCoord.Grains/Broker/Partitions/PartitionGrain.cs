@@ -78,7 +78,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                 if (request.MaxWaitMs == 0)
                 {
                     // A reader that does not wait takes the high watermark for the end.
-                    await log.FlushAcknowledgedAsync();
+                    await log.Reads.FlushAcknowledgedAsync();
                 }
                 if (request.MaxWaitMs > 0 && request.From >= log.ReadableEnd(request.Isolation) && request.From <= log.EndOffset)
                 {
@@ -91,7 +91,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                         );
                     }
                 }
-                FetchReply reply = await log.ReadAsync(
+                FetchReply reply = await log.Reads.ReadAsync(
                     request.From,
                     request.MaxBytes,
                     request.Isolation,
@@ -127,8 +127,8 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             ServeAsync,
             async replica =>
             {
-                await replica.Log.FlushAcknowledgedAsync();
-                return await replica.Log.FindOffsetAsync(timestampMs, isolation);
+                await replica.Log.Reads.FlushAcknowledgedAsync();
+                return await replica.Log.Lookups.FindOffsetAsync(timestampMs, isolation);
             },
             leader => leader.FindOffset(timestampMs, isolation),
             (error, message) => new OffsetReply(error, message, Offset.None, -1, LeaderEpoch.Unknown)
@@ -174,7 +174,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                 {
                     return new DeleteRecordsReply(ErrorCode.PolicyViolation, MirrorMessages.ReadOnly(mirror), Offset.None);
                 }
-                await replica.Log.FlushAcknowledgedAsync();
+                await replica.Log.Reads.FlushAcknowledgedAsync();
                 Offset start = replica.Log.StartOffset;
                 DeleteRecordsReply reply = await RecordRemoval.DeleteAsync(_partition.Topic, replica, before);
                 if (reply.LogStartOffset > start)
@@ -200,7 +200,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
                 {
                     return refusal;
                 }
-                EpochStart end = await log.FindEpochEndAsync(epoch);
+                EpochStart end = await log.Lookups.FindEpochEndAsync(epoch);
                 return new EpochEndReply(ErrorCode.None, null, end.Epoch, end.StartOffset);
             },
             leader => leader.FindEpochEnd(epoch, currentEpoch),
@@ -211,7 +211,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     public Task<ProducersReply> DescribeProducers() =>
         RunAsync(
             ServeAsync,
-            async replica => new ProducersReply(ErrorCode.None, null, await replica.Log.ReadProducersAsync()),
+            async replica => new ProducersReply(ErrorCode.None, null, await replica.Log.Lookups.ReadProducersAsync()),
             leader => leader.DescribeProducers(),
             (error, message) => new ProducersReply(error, message, [])
         );
@@ -223,8 +223,8 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             async replica =>
             {
                 PartitionLog log = replica.Log;
-                await log.FlushAcknowledgedAsync();
-                (long sizeBytes, int segmentCount) = await log.MeasureAsync();
+                await log.Reads.FlushAcknowledgedAsync();
+                (long sizeBytes, int segmentCount) = await log.Lookups.MeasureAsync();
                 return new PartitionDescription(
                     ErrorCode.None,
                     null,
@@ -244,7 +244,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     public Task<VerifyReply> Verify() =>
         RunAsync(
             ServeAsync,
-            replica => replica.Log.VerifyAsync(),
+            replica => replica.Log.Lookups.VerifyAsync(),
             leader => leader.Verify(),
             (error, message) => new VerifyReply(error, message, 0, 0, [])
         );
@@ -255,7 +255,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             ServeAsync,
             async replica =>
             {
-                await replica.Log.MaintainAsync();
+                await replica.Log.Maintenance.MaintainAsync();
                 return true;
             },
             async leader =>
@@ -449,7 +449,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         );
         try
         {
-            await log.WaitForRecordsAsync(request.From, request.Isolation, timeout.Token);
+            await log.Reads.WaitForRecordsAsync(request.From, request.Isolation, timeout.Token);
         }
         catch (OperationCanceledException)
         {

@@ -45,7 +45,7 @@ internal sealed class PartitionMaintenance(
                 stopping.ThrowIfCancellationRequested();
                 if (await replicas.FindAsync(topicId, row.Partition) is { } replica && (replica.IsConfigured || replica.IsInternal))
                 {
-                    await replica.Log.RetainAsync();
+                    await replica.Log.Maintenance.RetainAsync();
                     if (replica.HasLostEnd)
                     {
                         // A new epoch reports the loss. By the partition's next use, no backup may have the records any more.

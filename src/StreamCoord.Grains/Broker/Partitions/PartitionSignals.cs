@@ -5,7 +5,7 @@ namespace StreamCoord.Grains.Partitions;
 /// <inheritdoc cref="IPartitionSignals"/>
 internal sealed class PartitionSignals(LocalPartitions leaders, LocalFollowers followers) : IPartitionSignals
 {
-    public PartitionSignal? Find(TopicPartition partition) => (leaders.Find(partition) ?? followers.Find(partition))?.Log.Signal;
+    public PartitionSignal? Find(TopicPartition partition) => (leaders.Find(partition) ?? followers.Find(partition))?.Log.Reads.Signal;
 
     public TopicId? FindTopicId(TopicPartition partition) => (leaders.Find(partition) ?? followers.Find(partition))?.TopicId;
 

@@ -1,6 +1,6 @@
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Topics;
-using StreamCoord.Log;
+using StreamCoord.Log.Maintenance;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Partitions;
@@ -11,14 +11,14 @@ namespace StreamCoord.Grains.Partitions;
 /// </summary>
 internal static class RecordRemoval
 {
-    /// <inheritdoc cref="PartitionLog.DeleteRecordsAsync"/>
+    /// <inheritdoc cref="LogMaintenance.DeleteRecordsAsync"/>
     public static async Task<DeleteRecordsReply> DeleteAsync(string topic, PartitionReplica replica, Offset before)
     {
         if (FindRefusal(topic, replica.Settings, "delete its records") is { } refusal)
         {
             return new DeleteRecordsReply(ErrorCode.PolicyViolation, refusal, Offset.None);
         }
-        return await replica.Log.DeleteRecordsAsync(before);
+        return await replica.Log.Maintenance.DeleteRecordsAsync(before);
     }
 
     /// <summary>
@@ -30,12 +30,12 @@ internal static class RecordRemoval
         {
             return false;
         }
-        Offset needed = (await term.Log.FindHoldsAsync()).FindNeeded(start);
+        Offset needed = (await term.Log.Maintenance.FindHoldsAsync()).FindNeeded(start);
         if (term.Settings.IsProtected)
         {
             return true;
         }
-        await (needed > term.Log.StartOffset ? term.Log.RaiseStartOffsetAsync(needed) : Task.CompletedTask);
+        await (needed > term.Log.StartOffset ? term.Log.Maintenance.RaiseStartOffsetAsync(needed) : Task.CompletedTask);
         return needed < start;
     }
 
@@ -49,7 +49,7 @@ internal static class RecordRemoval
         {
             return null;
         }
-        if ((await term.Log.FindHoldsAsync()).FindIndispensable(start) < start)
+        if ((await term.Log.Maintenance.FindHoldsAsync()).FindIndispensable(start) < start)
         {
             return $"A queue has unfinished jobs in topic '{topic}', so the mirror cannot {action}. "
                 + "Let workers finish the jobs, or purge them.";
@@ -58,7 +58,7 @@ internal static class RecordRemoval
         {
             return refusal;
         }
-        await term.Log.RaiseStartOffsetAsync(start);
+        await term.Log.Maintenance.RaiseStartOffsetAsync(start);
         return null;
     }
 
@@ -79,7 +79,7 @@ internal static class RecordRemoval
     }
 
     /// <summary>Starts a copy where its original starts. The original had deleted what lies before, so the topic loses nothing.</summary>
-    public static Task BeginCopyAtAsync(LeaderTerm term, Offset start) => term.Log.RaiseStartOffsetAsync(start);
+    public static Task BeginCopyAtAsync(LeaderTerm term, Offset start) => term.Log.Maintenance.RaiseStartOffsetAsync(start);
 
     private static string? FindRefusal(string topic, TopicSettings settings, string action) =>
         settings.IsProtected ? Protection.Refuse(topic, action) : null;

@@ -268,9 +268,6 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
             ? (ParseStored(topic.Configs).WithoutDeletion() with { ZNodesPath = null }, topic.IsKept)
             : null;
 
-    // The record of a deletion outlasts the topic's return until its consumers have had the time to read its tombstones.
-    private Func<bool> WasDeletedRecently(TopicId topicId) => () => !_deleted.Loaded.IsCompleted || _deleted.Find(topicId) is not null;
-
     // This and the three below require the lock.
     private void Unlist(KnownConfig known)
     {
@@ -298,10 +295,6 @@ internal sealed partial class ReplicaConfigs : BackgroundJob
 
     private void Apply(PartitionReplica? replica, (TopicSettings Config, bool IsCurrent)? found)
     {
-        if (replica is { IsInternal: false })
-        {
-            replica.Log.KeepsTombstones ??= WasDeletedRecently(replica.TopicId);
-        }
         if (found is var (config, isCurrent))
         {
             replica?.Configure(config, isCurrent);

@@ -63,18 +63,18 @@ internal sealed class NodeLoadGrain(ReplicaRegistry replicas, LeadershipCache ro
     }
 
     public Task<long> MeasureReplica(TopicId topicId, int partition) =>
-        Task.FromResult(replicas.TryFind(topicId, partition)?.Log.KnownSizeBytes ?? 0);
+        Task.FromResult(replicas.TryFind(topicId, partition)?.Log.Files.KnownSizeBytes ?? 0);
 
     public Task<BalancePlan> Plan() => Task.Run(survey.PreviewAsync);
 
     // Null if the log cannot be opened.
     private static async ValueTask<long?> FindSizeAsync(PartitionReplica replica)
     {
-        if (replica.Log.KnownSizeBytes is null)
+        if (replica.Log.Files.KnownSizeBytes is null)
         {
             Task opening = replica.HasRecordsAsync().AsTask();
             await opening.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ContinueOnCapturedContext);
         }
-        return replica.Log.KnownSizeBytes;
+        return replica.Log.Files.KnownSizeBytes;
     }
 }

@@ -47,7 +47,7 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, In
 
     // An unreplicated partition begins to lead only when it is used. All its records are committed.
     private static LogFigures? Measure(PartitionReplica? replica) =>
-        replica is { Log: { KnownSizeBytes: { } sizeBytes } log }
+        replica is { Log: { Files.KnownSizeBytes: { } sizeBytes } log }
         && (replica.IsLeading ? replica.CheckRead() is null : replica.Row.HasOneCopy)
             ? new LogFigures(
                 replica.TopicId,
@@ -69,7 +69,7 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, In
             {
                 logs.Add(log);
             }
-            else if (replica?.Log.KnownSizeBytes is null)
+            else if (replica?.Log.Files.KnownSizeBytes is null)
             {
                 unopened.Add(row);
             }
@@ -141,7 +141,7 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, In
     {
         try
         {
-            return await log.FindTimestampAsync(offset);
+            return await log.Lookups.FindTimestampAsync(offset);
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {

@@ -70,7 +70,7 @@ internal sealed partial class SchemaFollower(
             stopping.ThrowIfCancellationRequested();
             using var limit = new CancellationTokenSource(TimeSpan.FromMilliseconds(WaitMs), time);
             await own
-                .Log.WaitForRecordsAsync(next, limit.Token)
+                .Log.Reads.WaitForRecordsAsync(next, limit.Token)
                 .ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing | ConfigureAwaitOptions.ForceYielding);
         }
         FetchReply reply = await topic.Leader.Fetch(new FetchRequest(next, 1, WaitMs));

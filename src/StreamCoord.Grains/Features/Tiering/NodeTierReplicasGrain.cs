@@ -37,7 +37,7 @@ internal sealed class NodeTierReplicasGrain(ReplicaRegistry replicas, TierJob? j
             return null;
         }
         // Measuring opens the log, whose start is unknown before.
-        long sizeBytes = (await log.MeasureAsync()).SizeBytes;
+        long sizeBytes = (await log.Lookups.MeasureAsync()).SizeBytes;
         return new LocalPart(log.LocalStartOffset, sizeBytes);
     }
 

@@ -86,12 +86,12 @@ internal sealed class TieredReplica(PartitionReplica replica, ITierCluster clust
         {
             return null;
         }
-        (TierWriter? writer, long localBytes) = (_writer, Log.KnownSizeBytes ?? 0);
+        (TierWriter? writer, long localBytes) = (_writer, Log.Files.KnownSizeBytes ?? 0);
         return new TieredPartition(
             new(topic, replica.Partition),
             Log.StartOffset,
             Log.LocalStartOffset,
-            Log.TieredEnd,
+            Log.Tier.TieredEnd,
             localBytes,
             writer?.Manifest.SizeBytes ?? 0,
             writer?.PendingBytes ?? localBytes,
@@ -110,15 +110,16 @@ internal sealed class TieredReplica(PartitionReplica replica, ITierCluster clust
     private void Trim()
     {
         LogConfig config = Log.Config;
-        (Offset, Offset, long, long) now = (Log.TieredEnd, Log.LocalStartOffset, config.LocalRetentionMs, config.LocalRetentionBytes);
+        (Offset, Offset, long, long) now = (Log.Tier.TieredEnd, Log.LocalStartOffset, config.LocalRetentionMs, config.LocalRetentionBytes);
         (_ticks, _trimmed) = (now == _trimmed ? _ticks + 1 : 0, now);
         bool mayDrop =
-            Log.LocalStartOffset < Log.TieredEnd && (_ticks < 3 || (_ticks % TrimTicks == 0 && _ticks <= TrimTicks * TrimsAfterUpload));
+            Log.LocalStartOffset < Log.Tier.TieredEnd
+            && (_ticks < 3 || (_ticks % TrimTicks == 0 && _ticks <= TrimTicks * TrimsAfterUpload));
         // The files of dropped segments stay for file.delete.delay.ms. A tick is a second.
         bool mayDelete = Log.StartOffset < Log.LocalStartOffset && _ticks == (config.FileDeleteDelayMs / 1_000) + 2;
         if (mayDrop || mayDelete)
         {
-            _trim.Start(Log.MaintainAsync);
+            _trim.Start(Log.Maintenance.MaintainAsync);
         }
     }
 

@@ -78,7 +78,7 @@ internal abstract class CoordinatorPartitions<TTerm>(
     {
         try
         {
-            return replica.Log is { IsDiskStalled: true, KnownSizeBytes: null } || await replica.HasRecordsAsync();
+            return replica.Log is { Stalls.IsStalled: true, Files.KnownSizeBytes: null } || await replica.HasRecordsAsync();
         }
         catch (IOException)
         {

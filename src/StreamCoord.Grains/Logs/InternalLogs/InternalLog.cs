@@ -27,8 +27,8 @@ internal sealed class InternalLog(
     /// <summary>Uses a replica that this silo leads.</summary>
     public InternalLog(PartitionLog log, LogFailure fail)
         : this(
-            read => log.ReadAsync(read.From, read.MaxBytes),
-            write => log.Stalls.WaitAsync(log.AppendAsync(write.Data, write.Acks, write.Term)),
+            read => log.Reads.ReadAsync(read.From, read.MaxBytes),
+            write => log.Stalls.WaitAsync(log.Appends.AppendAsync(write.Data, write.Acks, write.Term)),
             fail
         ) { }
 

@@ -79,7 +79,7 @@ internal sealed class CompactionRounds(
     }
 
     private static bool IsDue(PartitionReplica replica) =>
-        !replica.IsRemoved && (replica.IsConfigured || replica.IsInternal) && replica.Log.MayNeedCompaction;
+        !replica.IsRemoved && (replica.IsConfigured || replica.IsInternal) && replica.Log.Maintenance.MayNeedCompaction;
 
     private async Task CompactAfterAsync(Task previous, PartitionReplica replica, CancellationToken stopping)
     {
@@ -90,7 +90,7 @@ internal sealed class CompactionRounds(
 
     private async Task<CompactionOutcome> CompactAsync(PartitionReplica replica, long passBytesMax)
     {
-        CompactionOutcome outcome = IsDue(replica) ? await replica.Log.CompactUpToAsync(passBytesMax) : CompactionOutcome.CaughtUp;
+        CompactionOutcome outcome = IsDue(replica) ? await replica.Log.Maintenance.CompactAsync(passBytesMax) : CompactionOutcome.CaughtUp;
         if (outcome == CompactionOutcome.CaughtUp)
         {
             _dueSince.TryRemove(replica, out _);

@@ -42,13 +42,13 @@ internal sealed class DoubtedTransactions
         // A backup has the logs and their coordinators at one instant, so a restore leaves no doubt.
         if (UncleanEpochs.FollowsElection(epoch))
         {
-            IReadOnlyList<EpochStart> epochs = await log.ReadEpochsAsync();
+            IReadOnlyList<EpochStart> epochs = await log.Lookups.ReadEpochsAsync();
             // Once retention has passed the loss, the first epoch starts with the log, and may be beyond a later transaction's start.
             if (epochs.Count(each => UncleanEpochs.IsBetween(each.Epoch, epoch)) is > 0 and var earlier)
             {
                 (lossAt, producers) = (
                     earlier < epochs.Count ? epochs[earlier].StartOffset : log.EndOffset,
-                    await log.ReadProducersAsync()
+                    await log.Lookups.ReadProducersAsync()
                 );
             }
         }

@@ -31,7 +31,7 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
     {
         long nowMs = context.Clock.NowMs;
         if (
-            (!hasOtherCause && !log.IsDiskFailing && log.DamagedFrom is null)
+            (!hasOtherCause && !log.Health.IsDiskFailing && log.Health.DamagedFrom is null)
             || (_offeredMs != long.MinValue && nowMs - _offeredMs < OfferIntervalMs)
         )
         {
@@ -46,14 +46,14 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
     /// idempotent producer would get an out-of-order error for its next batch, restart its sequence, and resend accepted batches as
     /// undetectable duplicates.
     /// </summary>
-    public bool IsHolding(InSyncSet inSync) => inSync.Members.Count > 1 && log.SinceDiskFailure < HoldTime;
+    public bool IsHolding(InSyncSet inSync) => inSync.Members.Count > 1 && log.Health.SinceDiskFailure < HoldTime;
 
     /// <summary>
     /// Returns the reply that a corrupt in-sync or eligible replica sends instead of applying a push; null for other replicas. The reply
     /// reports that the log ends at the corruption, so the leader removes the replica from the in-sync set.
     /// </summary>
     public PushReply? Answer(LeadershipRow row, Push push) =>
-        log.DamagedFrom is { } from && row.InSync.MayLead(context.Self)
+        log.Health.DamagedFrom is { } from && row.InSync.MayLead(context.Self)
             ? new PushReply(
                 PushOutcome.Accepted,
                 context.Self,
@@ -73,11 +73,11 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
     /// </summary>
     public async Task HealAsync(LeadershipRow row, Push push)
     {
-        if (log.DamagedFrom is { } from && push.Epoch >= row.LeaderEpoch && !row.InSync.MayLead(context.Self))
+        if (log.Health.DamagedFrom is { } from && push.Epoch >= row.LeaderEpoch && !row.InSync.MayLead(context.Self))
         {
             LogHeals(context.Logger, context.Topics.Of(row.TopicId), row.Partition, from, log.EndOffset);
             _reportedEnd = log.EndOffset;
-            await log.TruncateAsync(from);
+            await log.Replication.TruncateAsync(from);
         }
     }
 
@@ -121,7 +121,7 @@ internal sealed partial class Impairment(PartitionLog log, ReplicaContext contex
             && UncleanEpochs.IsBetween(log.EpochBefore(cutTo + 1), push.Epoch)
         )
         {
-            string path = await log.SaveTailAsync(cutTo, push.Epoch);
+            string path = await log.Follower.SaveTailAsync(cutTo, push.Epoch);
             LogSaved(context.Logger, context.Topics.Of(row.TopicId), row.Partition, cutTo, log.EndOffset, path);
         }
     }

@@ -70,7 +70,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
         }
         if (leader.HasReaders)
         {
-            replica.Log.WantFlush();
+            replica.Log.Reads.WantFlush();
         }
         if (leader.HasNewsForReaders && Interlocked.Exchange(ref _news, 1) == 0)
         {
@@ -114,7 +114,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     {
         Interlocked.Exchange(ref _moves, 0);
         ContinueAll(leader =>
-            _commitTimer.Begin(leader, replica.Log.EndOffset, replica.Log.LastWriteTime, context.Clock.Time.GetTimestamp())
+            _commitTimer.Begin(leader, replica.Log.EndOffset, replica.Log.Appends.LastWriteTime, context.Clock.Time.GetTimestamp())
         );
     }
 
@@ -195,7 +195,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     private async Task<int> MakeAsync(LeaderReplica term, PushPlan plan)
     {
         PushLane lane = LaneOf(plan.Node);
-        DiskClass kind = lane.Begin(replica.IsInternal, isLarge: plan.HasBatches && replica.Log.IsBulkFrom(plan.From));
+        DiskClass kind = lane.Begin(replica.IsInternal, isLarge: plan.HasBatches && replica.Log.Reads.IsBulkFrom(plan.From));
         ByteBudget memory = context.PushMemory.Of(plan.Node, kind);
         var read = new ReplicaRead(RecordData.Empty, []);
         if (plan.HasBatches)
@@ -261,7 +261,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     {
         try
         {
-            return await replica.Log.SnapshotProducersAsync(offset);
+            return await replica.Log.Lookups.SnapshotProducersAsync(offset);
         }
         catch (Exception failure) when (failure is IOException or ObjectDisposedException)
         {
@@ -326,7 +326,7 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
 
     private async ValueTask<ReplicaRead> ReadToShareAsync(LeaderReplica term, Offset from, int bytesMax)
     {
-        ReplicaRead read = await replica.Log.ReadForReplicaAsync(from, bytesMax);
+        ReplicaRead read = await replica.Log.Reads.ReadForReplicaAsync(from, bytesMax);
         // What a follower reads to catch up must not replace the newest batches.
         if (read.Batches is [.., var last] && last.NextOffset >= replica.Log.HighWatermark)
         {

@@ -71,7 +71,7 @@ internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
             return CheckAppend() is var (error, message)
                 ? AppendReply.Refused(error, message)
                 : await Log
-                    .Stalls.WaitAsync(Log.AppendInlineAsync(new AppendRequest(batches, RequiredAcks.All, epoch)), batches)
+                    .Stalls.WaitAsync(Log.Appends.AppendInlineAsync(new AppendRequest(batches, RequiredAcks.All, epoch)), batches)
                     .ConfigureAwait(false);
         }
         catch (IOException failure)

@@ -167,7 +167,7 @@ internal sealed partial class LeadershipClaims(PartitionReplica replica, UnusedE
         LeaderEpoch next;
         if (leader is not null)
         {
-            replica.Log.EndEpoch(ErrorCode.NotLeaderOrFollower, $"Partition {row.Partition} begins a new leader epoch. Retry.");
+            replica.Log.Replication.EndEpoch(ErrorCode.NotLeaderOrFollower, $"Partition {row.Partition} begins a new leader epoch. Retry.");
             next = LeaderEpoch.Max(LeaderEpoch.Max(row.LeaderEpoch, written), leader.Epoch).Next();
         }
         else

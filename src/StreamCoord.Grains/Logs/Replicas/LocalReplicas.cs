@@ -25,7 +25,7 @@ internal sealed class LocalReplicas(
             }
             // Recovers the log if it has not been opened yet.
             await replica.HasRecordsAsync();
-            (long sizeBytes, int _) = await replica.Log.MeasureAsync();
+            (long sizeBytes, int _) = await replica.Log.Lookups.MeasureAsync();
             return new ReplicaSize(sizeBytes, Math.Max(replica.Log.HighWatermark.Value - replica.Log.EndOffset.Value, 0));
         }
         catch (ObjectDisposedException)
@@ -44,7 +44,7 @@ internal sealed class LocalReplicas(
                 return null;
             }
             await replica.HasRecordsAsync();
-            return await replica.Log.ReadProducersAsync();
+            return await replica.Log.Lookups.ReadProducersAsync();
         }
         catch (ObjectDisposedException)
         {

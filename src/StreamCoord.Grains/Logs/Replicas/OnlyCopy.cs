@@ -53,7 +53,7 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
         else
         {
             LogGivenUp(context.Logger, context.Topics.Of(row.TopicId), row.Partition, log.EndOffset, stored.Offset);
-            log.NoteLost();
+            log.Health.NoteLost();
         }
         return UncleanEpochs.LastOf(LeaderEpoch.Max(row.LeaderEpoch, written));
     }
@@ -63,9 +63,9 @@ internal sealed partial class OnlyCopy(PartitionLog log, CommitMark stored, Repl
     {
         if (!_hasLed && _skipsTo > log.EndOffset)
         {
-            await log.SkipLostAsync(_skipsTo);
+            await log.Replication.SkipLostAsync(_skipsTo);
         }
-        await log.BeginEpochAsync(won.LeaderEpoch);
+        await log.Replication.BeginEpochAsync(won.LeaderEpoch);
         _hasLed = true;
     }
 

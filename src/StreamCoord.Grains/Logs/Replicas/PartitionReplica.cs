@@ -16,7 +16,7 @@ namespace StreamCoord.Grains.Replicas;
 /// <remarks>
 /// Thread-safe. The replica has at most one role at a time. A partition's only replica commits its log directly, bypassing replication.
 /// </remarks>
-internal sealed partial class PartitionReplica : IDisposable
+internal sealed partial class PartitionReplica : ILogOwner, IDisposable
 {
     // Guards the state machines and role changes. Never held during disk, network or database I/O.
     private readonly OrderedLock _gate = new(LockRank.Replica);
@@ -58,7 +58,7 @@ internal sealed partial class PartitionReplica : IDisposable
     // Detects that the next in line does not take over. Guarded by _gate.
     private LeaderWatch _leaderWatch;
 
-    // Set once the log is recovered. Not locked, so concurrent callers may each call Log.RecoverAsync.
+    // Set once the log is recovered. Not locked, so concurrent callers may each call Log.Files.RecoverAsync.
     private bool _isRecovered;
 
     // True while a row update is in flight, which allows only one. Set under _gate; cleared by that update without locking.
@@ -66,6 +66,9 @@ internal sealed partial class PartitionReplica : IDisposable
 
     // True while leading with no other replicas, so reads and appends can skip the lock. Written under _gate.
     private volatile bool _isAlone;
+
+    // True while leading with other replicas, which need pushes. Written under _gate.
+    private volatile bool _hasFollowers;
 
     // Set under _gate and never cleared.
     private volatile bool _isRemoved;
@@ -113,15 +116,11 @@ internal sealed partial class PartitionReplica : IDisposable
             IsVerified = row.LeaderNode is null,
         };
         _follower.TableSays(row.LeaderEpoch, row.LeaderNode == Self.Node, row.InSync.MayLead(Self));
-        (log.Changed, log.EpochEnded) = (Wake, EndTerm);
-        // A learner is never in sync, so it counts as present while its silo runs.
-        log.IsReplicaAway = () => !context.Rows.Roles.IsFullyInSync(Row) || Row.Replicas.Any(context.IsOffline);
-        // If a majority commits, a replica that is in sync may lack committed records.
-        log.FindUnnoticedLagMs = () => Row.InSync.LaggingMax > 0 ? 2L * _options.LagMsMax : 0;
-        (log.IsOnlyReplica, log.AwaitsConfig) = (row.HasOneCopy, !isInternal);
+        log.Attach(this);
+        (log.Settings.IsOnlyReplica, log.Settings.AwaitsConfig) = (row.HasOneCopy, !isInternal);
         if (!row.HasOneCopy)
         {
-            log.CommitLimit = Offset.Zero;
+            log.Replication.CommitLimit = Offset.Zero;
         }
     }
 
@@ -219,6 +218,14 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>True if a handover has ended, but no replica could claim the next epoch. Until one does, nothing can be read.</summary>
     public bool HasFailedHandOver => !_isHandedOver && Volatile.Read(ref _leader) is { IsResigned: true };
 
+    // A learner is never in sync, so it counts as present while its silo runs.
+    bool ILogOwner.IsReplicaAway => !_context.Rows.Roles.IsFullyInSync(Row) || Row.Replicas.Any(_context.IsOffline);
+
+    // If a majority commits, a replica that is in sync may lack committed records.
+    long ILogOwner.UnnoticedLagMs => Row.InSync.LaggingMax > 0 ? 2L * _options.LagMsMax : 0;
+
+    bool ILogOwner.KeepsTombstones => !IsInternal && _context.KeepsTombstones?.Invoke(TopicId) == true;
+
     private ReplicaId Self => _context.Self;
 
     /// <inheritdoc cref="TopicBindings.Allows"/>
@@ -229,7 +236,7 @@ internal sealed partial class PartitionReplica : IDisposable
     {
         using (_gate.Enter())
         {
-            (Log.Config, Log.AwaitsConfig, _settings) = (settings.Log, false, settings);
+            (Log.Config, Log.Settings.AwaitsConfig, _settings) = (settings.Log, false, settings);
             AdoptOptions();
             Settle();
             (_hasConfig, _isConfigCurrent) = (true, isCurrent);
@@ -271,7 +278,7 @@ internal sealed partial class PartitionReplica : IDisposable
         {
             return (ErrorCode.KafkaStorageError, $"Node {Self}: {Log.Space.Describe()}");
         }
-        if (Log.IsDiskStalled && !_context.Nodes.IsAlone)
+        if (Log.Stalls.IsStalled && !_context.Nodes.IsAlone)
         {
             return (ErrorCode.KafkaStorageError, $"Node {Self}: {Log.Stalls.Describe()}");
         }
@@ -308,7 +315,7 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <exception cref="LeadershipRefusedException">Another replica is or may be the leader, or this replica is not in sync.</exception>
     public async Task<(LeaderEpoch Epoch, Offset EndOffset)> LeadAsync(bool isNewTerm, LeaderEpoch? above = null)
     {
-        if (Log.IsDiskStalled && HasSuccessor())
+        if (Log.Stalls.IsStalled && HasSuccessor())
         {
             throw new LeadershipRefusedException(
                 $"The disk of node {Self} has stalled, so another replica will take over partition {Partition}. Refresh metadata and retry."
@@ -408,11 +415,11 @@ internal sealed partial class PartitionReplica : IDisposable
                 throw new LeadershipRefusedException(NotLeading().Message);
             }
             LeadershipRow won = await _claims.ClaimAsync(UncleanEpochs.LastOf(epoch), isNewTerm: true);
-            Log.TieredEnd = Offset.Zero;
-            await Log.TruncateAsync(end);
+            Log.Tier.TieredEnd = Offset.Zero;
+            await Log.Replication.TruncateAsync(end);
             // The old limit would count the next records as committed before any follower has them.
-            Log.CommitLimit = Log.HighWatermark;
-            await Log.BeginEpochAsync(won.LeaderEpoch);
+            Log.Replication.CommitLimit = Log.HighWatermark;
+            await Log.Replication.BeginEpochAsync(won.LeaderEpoch);
             BeginEpoch(won, previous);
         }
         finally
@@ -438,7 +445,7 @@ internal sealed partial class PartitionReplica : IDisposable
         );
         bool isVerified = IsVerified;
         // Where a majority commits, the records after a corruption may be on no other running replica.
-        Offset end = Row.InSync.LaggingMax > 0 ? Log.EndOffset : Log.DamagedFrom ?? Log.EndOffset;
+        Offset end = Row.InSync.LaggingMax > 0 ? Log.EndOffset : Log.Health.DamagedFrom ?? Log.EndOffset;
         return new ReplicaEnd(Log.EpochBefore(end), end)
         {
             CommittedOffset = Committed.LimitTo(end).Offset,
@@ -446,7 +453,7 @@ internal sealed partial class PartitionReplica : IDisposable
             IsWaiting = FindAwaited().Count > 0,
             IsContesting = IsContesting,
             IsVerified = isVerified,
-            IsImpaired = Log.IsDiskFailing || Log.DamagedFrom is not null,
+            IsImpaired = Log.Health.IsDiskFailing || Log.Health.DamagedFrom is not null,
             LeaseLeftMs = leaseLeftMs,
         };
     }
@@ -460,7 +467,7 @@ internal sealed partial class PartitionReplica : IDisposable
     /// <summary>Applies a push. Returns null on failure, and the leader retries.</summary>
     public async Task<PushReply?> FollowAsync(Push push, RecordData data)
     {
-        if (Log.IsDiskStalled)
+        if (Log.Stalls.IsStalled)
         {
             return null;
         }
@@ -481,7 +488,7 @@ internal sealed partial class PartitionReplica : IDisposable
             Impairment.PushFailed(Row, failure);
             using (_gate.Enter())
             {
-                return Log.IsDiskFailing ? _follower?.AnswerRefused(push) : null;
+                return Log.Health.IsDiskFailing ? _follower?.AnswerRefused(push) : null;
             }
         }
         finally
@@ -525,14 +532,14 @@ internal sealed partial class PartitionReplica : IDisposable
             }
             _context.Metrics.RowChanged(Self.Node, _row, row);
             Volatile.Write(ref _row, row);
-            Log.IsOnlyReplica = row.HasOneCopy;
+            Log.Settings.IsOnlyReplica = row.HasOneCopy;
             AdoptOptions();
             _leader?.TableSays(row.LeaderEpoch, row.InSync);
             _leader?.ReplicateTo(row.Replicas, _context.Clock.NowMs);
             _follower?.TableSays(row.LeaderEpoch, row.LeaderNode == Self.Node, row.InSync.MayLead(Self));
             Settle();
         }
-        Log.RaiseSignal();
+        Log.Reads.RaiseSignal();
         _pushes.ContinueAll();
     }
 
@@ -550,7 +557,7 @@ internal sealed partial class PartitionReplica : IDisposable
     public bool IsTakeOverDue()
     {
         LeadershipRow row = Row;
-        if (IsLeading || Log.IsDiskStalled || _turn.CurrentCount == 0 || !row.InSync.MayLead(Self))
+        if (IsLeading || Log.Stalls.IsStalled || _turn.CurrentCount == 0 || !row.InSync.MayLead(Self))
         {
             return false;
         }
@@ -580,7 +587,7 @@ internal sealed partial class PartitionReplica : IDisposable
             {
                 return;
             }
-            if (Log.IsDiskStalled && HasSuccessor())
+            if (Log.Stalls.IsStalled && HasSuccessor())
             {
                 // An orderly handover would need the disk. The successor waits for the lease instead, as after a crash.
                 StepDown(_row.LeaderEpoch);
@@ -589,20 +596,22 @@ internal sealed partial class PartitionReplica : IDisposable
             _context.MarkUnreachable(leader);
             if (_commits.IsOverdue(leader.HighWatermark, Log.HighWatermark < Log.EndOffset, _context.Clock.NowMs))
             {
-                Log.RefuseUncommitted(
+                Log.Replication.RefuseUncommitted(
                     ErrorCode.RequestTimedOut,
                     $"Timed out waiting for the in-sync replicas of partition {Partition}. The records may still be committed."
                 );
             }
             // A leader with a stalled disk may be the reason why its followers lag.
             change =
-                _isChanging || Log.IsDiskStalled ? null : _context.Changes.FindDue(_row, _options.InSyncMax, leader, _context.Clock.NowMs);
+                _isChanging || Log.Stalls.IsStalled
+                    ? null
+                    : _context.Changes.FindDue(_row, _options.InSyncMax, leader, _context.Clock.NowMs);
             _isChanging |= change is not null;
         }
         _pushes.ContinueAll();
         if (change is not null)
         {
-            Log.RaiseSignal();
+            Log.Reads.RaiseSignal();
             _ = ChangeAsync(change);
         }
     }
@@ -621,7 +630,7 @@ internal sealed partial class PartitionReplica : IDisposable
             return null;
         }
         _isHandedOver = true;
-        Log.EndEpoch(
+        Log.Replication.EndEpoch(
             ErrorCode.NotLeaderOrFollower,
             $"The leadership of partition {Partition} is being handed over. Refresh metadata and retry."
         );
@@ -651,11 +660,11 @@ internal sealed partial class PartitionReplica : IDisposable
         {
             _isRemoved = true;
             _follower?.EndSharedLease();
-            (_leader, _isAlone, Log.Moved) = (null, false, null);
+            (_leader, _isAlone, _hasFollowers) = (null, false, false);
         }
         EndTerm();
         Wake();
-        Log.RaiseSignal();
+        Log.Reads.RaiseSignal();
         await _turn.WaitAsync();
         _turn.Release();
     }
@@ -665,8 +674,20 @@ internal sealed partial class PartitionReplica : IDisposable
     public void Interrupt()
     {
         EndTerm();
-        Log.RaiseSignal();
+        Log.Reads.RaiseSignal();
     }
+
+    void ILogOwner.OnMoved()
+    {
+        if (_hasFollowers)
+        {
+            _pushes.LogMoved();
+        }
+    }
+
+    void ILogOwner.OnChanged() => Wake();
+
+    void ILogOwner.OnEpochEnded() => EndTerm();
 
     public void Dispose() => _turn.Dispose();
 
@@ -714,7 +735,7 @@ internal sealed partial class PartitionReplica : IDisposable
         Interlocked.Exchange(ref _isSkipped, true);
         using (_gate.Enter())
         {
-            bool isDamaged = Log.DamagedFrom is not null;
+            bool isDamaged = Log.Health.DamagedFrom is not null;
             if (isDamaged || _follower is { HasLostRecords: true })
             {
                 // The reply to the next heartbeat reports it.
@@ -728,7 +749,7 @@ internal sealed partial class PartitionReplica : IDisposable
                     && _context.Rows.Roles.IsToLead(_row, Self.Node)
                     && leader.IsIdle(_context.Clock.NowMs, _context.IsOffline)
                 : _follower is { IsIdle: true };
-            if (!isIdle || isDamaged || Log.IsDiskFailing || Log.IsDiskStalled || _isRemoved)
+            if (!isIdle || isDamaged || Log.Health.IsDiskFailing || Log.Stalls.IsStalled || _isRemoved)
             {
                 Wake();
             }
@@ -834,7 +855,7 @@ internal sealed partial class PartitionReplica : IDisposable
         if (!_isRecovered)
         {
             // A silo cannot work without its internal topics, and here a wrong epoch misleads no other replica.
-            await (IsInternal && Row.HasOneCopy ? Log.RecoverAsync() : Log.RecoverCheckedAsync(FindNewestEpochAt));
+            await (IsInternal && Row.HasOneCopy ? Log.Files.RecoverAsync() : Log.Replication.RecoverCheckedAsync(FindNewestEpochAt));
             _isRecovered = true;
             if (Row.HasOneCopy)
             {
@@ -870,7 +891,7 @@ internal sealed partial class PartitionReplica : IDisposable
             leader.ReplicateTo(_row.Replicas, _context.Clock.NowMs);
             Settle();
         }
-        Log.RaiseSignal();
+        Log.Reads.RaiseSignal();
         if (!_isAlone)
         {
             LogLeads(_context.Logger, Self.Node, TopicId, Partition, won.LeaderEpoch);
@@ -927,7 +948,12 @@ internal sealed partial class PartitionReplica : IDisposable
         {
             await Impairment.SaveGivenUpAsync(Row, push, verdict.CutTo);
             Impairment.LogTruncations(Row, push, verdict);
-            await Log.FollowAsync(FollowedPush.ChangeOf(push, verdict, data.Bytes, _options.CountsFlushed) with { PlannedFor = end });
+            await Log.Follower.FollowAsync(
+                FollowedPush.ChangeOf(push, verdict, data.Bytes, _options.CountsFlushed) with
+                {
+                    PlannedFor = end,
+                }
+            );
         }
         PushReply reply;
         Offset deletedTo;
@@ -941,13 +967,13 @@ internal sealed partial class PartitionReplica : IDisposable
             deletedTo = Offset.Min(push.StartOffset, _follower.HighWatermark);
             if (reply.Outcome == PushOutcome.Accepted)
             {
-                Log.TieredEnd = Offset.Max(Offset.Zero, Offset.Min(push.TieredEnd, _follower.HighWatermark));
+                Log.Tier.TieredEnd = Offset.Max(Offset.Zero, Offset.Min(push.TieredEnd, _follower.HighWatermark));
             }
             Settle();
         }
         if (reply.Outcome == PushOutcome.Accepted && deletedTo > Log.StartOffset)
         {
-            await Log.RaiseStartOffsetAsync(deletedTo);
+            await Log.Maintenance.RaiseStartOffsetAsync(deletedTo);
         }
         return reply;
     }
@@ -964,10 +990,10 @@ internal sealed partial class PartitionReplica : IDisposable
         if (_leader is { } leader)
         {
             _isAlone = leader.Peers.Count == 0 && leader.InSync.Members.Count == 1 && !leader.HasEligible;
-            Log.Moved = _isAlone ? null : _pushes.LogMoved;
+            _hasFollowers = !_isAlone;
             if (leader.InSync.Members.Count < _options.InSyncMin)
             {
-                Log.RefuseUncommitted(
+                Log.Replication.RefuseUncommitted(
                     ErrorCode.NotEnoughReplicasAfterAppend,
                     $"Partition {Partition} has fewer in-sync replicas than the {_options.InSyncMin} that a write needs."
                 );
@@ -986,9 +1012,9 @@ internal sealed partial class PartitionReplica : IDisposable
     {
         if (limit != Offset.None)
         {
-            if (Log.CommitLimit != limit)
+            if (Log.Replication.CommitLimit != limit)
             {
-                Log.CommitLimit = limit;
+                Log.Replication.CommitLimit = limit;
             }
             _committedKnown.TrySetResult();
         }
@@ -1005,10 +1031,10 @@ internal sealed partial class PartitionReplica : IDisposable
         }
         (ErrorCode error, string message) = NotLeading();
         // Clear the leader before EndEpoch wakes readers, so that they see the leader change.
-        (_isAlone, Log.Moved) = (false, null);
+        (_isAlone, _hasFollowers) = (false, false);
         Volatile.Write(ref _leader, null);
-        Log.CommitLimit = Log.HighWatermark;
-        Log.EndEpoch(error, message);
+        Log.Replication.CommitLimit = Log.HighWatermark;
+        Log.Replication.EndEpoch(error, message);
         _follower = new FollowerReplica(Self, _view, _options, LeaderEpoch.Max(newer, _row.LeaderEpoch), long.MinValue)
         {
             Grants = _context.Ticks.Grants,

@@ -45,6 +45,9 @@ internal sealed record ReplicaContext(
     /// </summary>
     public Task TreeReadable { get; set; } = Task.CompletedTask;
 
+    /// <summary>Answers <see cref="Log.ILogOwner.KeepsTombstones"/> for a user's topic. Set once, before any is configured.</summary>
+    public Func<TopicId, bool>? KeepsTombstones { get; set; }
+
     /// <summary>The logs of the silos that were stopped cleanly.</summary>
     public FinalLogs FinalLogs { get; init; } = new(null);
 

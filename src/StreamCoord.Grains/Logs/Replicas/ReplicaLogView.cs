@@ -13,7 +13,7 @@ internal sealed class ReplicaLogView(PartitionLog log) : IReplicaLog
     public Offset ReadableStart => log.StartOffset;
 
     /// <inheritdoc/>
-    public Offset TieredEnd => log.TieredEnd;
+    public Offset TieredEnd => log.Tier.TieredEnd;
 
     /// <inheritdoc/>
     public Offset EndOffset => log.EndOffset;

@@ -169,6 +169,9 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         await new ShutdownHandOver(_context, _poller, _logger).RunAsync(All);
     }
 
+    /// <inheritdoc cref="ReplicaContext.KeepsTombstones"/>
+    public void KeepTombstonesWhile(Func<TopicId, bool> condition) => _context.KeepsTombstones = condition;
+
     /// <summary>Caches a row announced by another silo.</summary>
     public void See(LeadershipRow row) => _context.Rows.See(row);
 
@@ -223,7 +226,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         {
             return null;
         }
-        using RecordData data = (await replica.Log.ReadAsync(from, maxBytes)).Data;
+        using RecordData data = (await replica.Log.Reads.ReadAsync(from, maxBytes)).Data;
         return data.Bytes.IsEmpty ? null : data.Bytes.ToArray();
     }
 
@@ -396,7 +399,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
         {
             BeginTakeOver(replica);
         }
-        else if (!_handingOver.IsCancellationRequested && replica.IsLeading && !replica.Log.IsDiskStalled)
+        else if (!_handingOver.IsCancellationRequested && replica.IsLeading && !replica.Log.Stalls.IsStalled)
         {
             _moves.MoveIfDue(replica);
             if (replica.HasFailedHandOver)

@@ -26,7 +26,7 @@ internal sealed class Resignation(PartitionReplica replica, LeaderReplica term, 
             await Task.Delay(Interval, context.Clock.Time);
         }
         // Fail the pending appends: their commit may never be reported, and they would block shutdown.
-        replica.Log.RefuseUncommitted(
+        replica.Log.Replication.RefuseUncommitted(
             ErrorCode.NotEnoughReplicasAfterAppend,
             $"Node {context.Self} is handing over partition {replica.Partition}, but no follower caught up in time. "
                 + $"The records may still be committed."

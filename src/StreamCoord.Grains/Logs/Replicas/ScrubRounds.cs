@@ -46,22 +46,22 @@ internal sealed class ScrubRounds(
     // Damaged leaders without an in-sync replica to hand over to.
     private IEnumerable<PartitionReplica> Stuck =>
         replicas.All.Where(replica =>
-            replica is { IsLeading: true, Row: { HasOneCopy: false, InSync.Members.Count: 1 }, Log.DamagedFrom: not null }
+            replica is { IsLeading: true, Row: { HasOneCopy: false, InSync.Members.Count: 1 }, Log.Health.DamagedFrom: not null }
         );
 
     private IEnumerable<string> Findings
     {
         get
         {
-            int damaged = replicas.All.Count(replica => replica.Row.HasOneCopy && replica.Log.DamagedFrom is not null);
+            int damaged = replicas.All.Count(replica => replica.Row.HasOneCopy && replica.Log.Health.DamagedFrom is not null);
             if (damaged > 0)
             {
                 yield return $"Node {replicas.Self} has damaged records in {damaged} partition(s) without another replica. "
                     + "Its log names them. Restore them from a backup, or delete the records up to the damage.";
             }
-            if (replicas.All.Count(replica => replica.Log.HasLostRecords) is > 0 and var lost)
+            if (replicas.All.Count(replica => replica.Log.Health.HasLostRecords) is > 0 and var lost)
             {
-                bool hasTreeLost = replicas.TryFind(TreePartition.TopicId, 0)?.Log.HasLostRecords == true;
+                bool hasTreeLost = replicas.TryFind(TreePartition.TopicId, 0)?.Log.Health.HasLostRecords == true;
                 yield return $"Node {replicas.Self} has lost records of {lost} partition(s), which continue without them. "
                     + "Its log names them. Check its disk. Then restore a backup, or restart the node to accept the loss."
                     + (hasTreeLost ? " The znodes are among them, so check the newest ACLs, users and topic settings." : "");
@@ -84,7 +84,7 @@ internal sealed class ScrubRounds(
         // These may refuse writes, so they do not wait for the next pass.
         foreach (PartitionReplica replica in Stuck.ToArray())
         {
-            await ScrubberOf(replica, stopping).ScrubSegmentAsync(replica.Log.DamagedFrom ?? replica.Log.EndOffset);
+            await ScrubberOf(replica, stopping).ScrubSegmentAsync(replica.Log.Health.DamagedFrom ?? replica.Log.EndOffset);
         }
         // The next pass may be days away, and a repaired disk should not be listed until then.
         LeadershipRow[] failed = _failures.IsEmpty ? [] : [.. context.Rows.All.Where(row => _failures.ContainsKey(KeyOf(row)))];

@@ -16,11 +16,11 @@ internal sealed class UnopenedLogs(ReplicaRegistry replicas, TimeProvider time, 
     private static readonly ProblemKind Unreadable = new("log-unreadable", SubjectKinds.Broker, "It cannot serve those partitions.", true);
 
     public IEnumerable<ClusterProblem> Problems =>
-        Unopened.Select(replica => replica.Log.OpenFailure).Order(StringComparer.Ordinal).ToArray() is [var first, ..] all
+        Unopened.Select(replica => replica.Log.Health.OpenFailure).Order(StringComparer.Ordinal).ToArray() is [var first, ..] all
             ? [Unreadable.Of(replicas.Self, $"Node {replicas.Self} cannot open {all.Length} of its partitions. {first}", "cluster status")]
             : [];
 
-    private IEnumerable<PartitionReplica> Unopened => replicas.All.Where(replica => replica.Log.OpenFailure is not null);
+    private IEnumerable<PartitionReplica> Unopened => replicas.All.Where(replica => replica.Log.Health.OpenFailure is not null);
 
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {

@@ -129,10 +129,10 @@ public sealed partial class ClusterRecovery
         foreach ((TopicId topicId, int partition) in unknown)
         {
             PartitionLog log = logs.Get(topicId, partition, LogConfig.Default);
-            LeaderEpoch epoch = await log.RecoverAsync();
+            LeaderEpoch epoch = await log.Files.RecoverAsync();
             if (log.EndOffset > log.LocalStartOffset)
             {
-                string path = await log.SaveTailAsync(log.LocalStartOffset, epoch);
+                string path = await log.Follower.SaveTailAsync(log.LocalStartOffset, epoch);
                 await logs.RemoveAsync(topicId, partition);
                 LogDiscarded(partition, topicId, path);
             }

@@ -46,7 +46,7 @@ internal sealed record StoredLog(RecoveryReport.Log Log, long LastTimestampMs, l
             cancellationToken.ThrowIfCancellationRequested();
             PartitionLog log = logs.Get(topicId, partition, LogConfig.Default);
             found.Add(await ReadAsync(topicId.Value, partition, log, committed.GetValueOrDefault((topicId.Value, partition), Offset.Zero)));
-            await log.CloseAsync();
+            await log.Files.CloseAsync();
         }
         return found;
     }
@@ -70,21 +70,21 @@ internal sealed record StoredLog(RecoveryReport.Log Log, long LastTimestampMs, l
 
     private static async Task<StoredLog> ReadAsync(Guid topicId, int partition, PartitionLog log, Offset committed)
     {
-        LeaderEpoch lastEpoch = await log.RecoverAsync();
+        LeaderEpoch lastEpoch = await log.Files.RecoverAsync();
         var report = new RecoveryReport.Log(topicId, partition, lastEpoch.Value, log.EndOffset.Value)
         {
             Committed = Offset.Min(committed, log.EndOffset).Value,
             Epochs =
             [
-                .. (await log.ReadEpochsAsync())
+                .. (await log.Lookups.ReadEpochsAsync())
                     .TakeLast(EpochsMax)
                     .Select(start => new RecoveryReport.Epoch(start.Epoch.Value, start.StartOffset.Value)),
             ],
         };
         // The tier is not available yet.
         bool isLocal = log.EndOffset > log.LocalStartOffset && log.StartOffset == log.LocalStartOffset;
-        long lastMs = isLocal ? await log.FindTimestampAsync(log.EndOffset + -1) : -1;
-        OffsetReply? recent = lastMs > SettlingMs ? await log.FindOffsetAsync(lastMs - SettlingMs) : null;
+        long lastMs = isLocal ? await log.Lookups.FindTimestampAsync(log.EndOffset + -1) : -1;
+        OffsetReply? recent = lastMs > SettlingMs ? await log.Lookups.FindOffsetAsync(lastMs - SettlingMs) : null;
         return new StoredLog(report, lastMs, Math.Max(report.Committed, recent?.Offset.Value ?? 0));
     }
 }

@@ -48,12 +48,12 @@ internal sealed class TreeLog
         TopicDescription topic = topics.Describe(IZNodeTreeGrain.TreeName)!;
         _log = logs.Get(topic.TopicId, 0, LogConfig.From(topic.Configs));
         // The whole log is needed until there is a checkpoint.
-        _log.CompactionLimit = Offset.Zero;
-        _log.History.BytesMax = options.HistoryBytes > 0 ? options.HistoryBytes : long.MaxValue;
+        _log.Maintenance.CompactionLimit = Offset.Zero;
+        _log.Maintenance.History.BytesMax = options.HistoryBytes > 0 ? options.HistoryBytes : long.MaxValue;
     }
 
     /// <inheritdoc cref="Log.Maintenance.HistoryLimit.CutMs"/>
-    public long? HistoryCutMs => _log.History.CutMs;
+    public long? HistoryCutMs => _log.Maintenance.History.CutMs;
 
     /// <summary>Cancelled when this silo stops receiving the log. See <see cref="ReplicaRegistry.Left"/>.</summary>
     public CancellationToken Left => _replicas.Left;
@@ -71,7 +71,7 @@ internal sealed class TreeLog
                 $"The leadership table does not list this node as a replica of the znode log. "
                     + $"Restore the row, or restart the silo so that it registers itself."
             );
-        await _log.RecoverAsync();
+        await _log.Files.RecoverAsync();
         if (!replica.Row.HasOneCopy)
         {
             await replica.CommittedKnown.WaitAsync(cancellationToken);
@@ -80,7 +80,7 @@ internal sealed class TreeLog
 
     /// <summary>Completes when records may be available at an offset, or immediately if the local disk is failing.</summary>
     public Task WaitForRecordsAsync(Offset offset, CancellationToken cancellationToken) =>
-        _log.IsDiskFailing || _log.IsDiskStalled ? Task.CompletedTask : _log.WaitForRecordsAsync(offset, cancellationToken);
+        _log.Health.IsDiskFailing || _log.Stalls.IsStalled ? Task.CompletedTask : _log.Reads.WaitForRecordsAsync(offset, cancellationToken);
 
     /// <summary>True if this replica is certain to be the leader, whether or not it can write.</summary>
     public bool HoldsLease => _replica is { } replica && replica.CheckRead() is null;
@@ -115,7 +115,7 @@ internal sealed class TreeLog
     public bool HasReplaced(Zxid zxid, Offset end) => end > Offset.Zero && UncleanEpochs.IsBetween(zxid.Epoch, _log.EpochBefore(end));
 
     /// <summary>The log's size. It does not ask the disk, which may hang.</summary>
-    public long SizeBytes => _log.KnownSizeBytes ?? 0;
+    public long SizeBytes => _log.Files.KnownSizeBytes ?? 0;
 
     /// <summary>Reads whole batches from an offset; empty at the log end. The caller disposes the result.</summary>
     /// <exception cref="TreeLogDamagedException">The batches are corrupt and this is the only replica.</exception>
@@ -123,14 +123,14 @@ internal sealed class TreeLog
     public async Task<RecordData> ReadAsync(Offset from, int maxBytes)
     {
         bool hasOthers = _replica is { Row.HasOneCopy: false };
-        if (from >= _log.HighWatermark || (hasOthers && _log.IsDiskStalled))
+        if (from >= _log.HighWatermark || (hasOthers && _log.Stalls.IsStalled))
         {
             return await ReadFromLeaderAsync(from, maxBytes);
         }
         FetchReply reply;
         try
         {
-            reply = await _log.ReadAsync(from, maxBytes).WaitAsync(hasOthers ? DiskTimeout : Timeout.InfiniteTimeSpan, _time);
+            reply = await _log.Reads.ReadAsync(from, maxBytes).WaitAsync(hasOthers ? DiskTimeout : Timeout.InfiniteTimeSpan, _time);
         }
         catch (Exception failure) when (hasOthers && failure is IOException or TimeoutException)
         {
@@ -142,13 +142,13 @@ internal sealed class TreeLog
     }
 
     /// <summary>Allows compaction below an offset. Recovery from the checkpoint needs every record from that offset on.</summary>
-    public void SetCompactionLimit(Offset below) => _log.CompactionLimit = below;
+    public void SetCompactionLimit(Offset below) => _log.Maintenance.CompactionLimit = below;
 
     /// <summary>Raises the compaction limit after a checkpoint, and rolls the active segment so that it can be compacted soon.</summary>
     public Task AllowCompactionAsync(Offset below)
     {
         SetCompactionLimit(below);
-        return _log.RollAsync();
+        return _log.Maintenance.RollAsync();
     }
 
     private async Task<RecordData> ReadFromLeaderAsync(Offset from, int maxBytes)

@@ -9,10 +9,10 @@ namespace StreamCoord.Log.Keys;
 /// Checks an append's conditions against everything that the log has, committed or not. That is safe because an append is committed only
 /// after all earlier ones. Stateless; runs in the log writer, just before the append gets its offsets.
 /// </summary>
-internal static class ConditionCheck
+internal sealed class ConditionCheck(LogContext context, LogHealth health, PartitionKeys keys)
 {
     /// <summary>Whether a key's last record may be among the batches that the writer has accepted but not written yet.</summary>
-    public static bool NeedsUnwritten(IReadOnlyList<RecordCondition> conditions, OpenLog log, Offset next)
+    public bool NeedsUnwritten(IReadOnlyList<RecordCondition> conditions, OpenLog log, Offset next)
     {
         if (log.Keys is not { IsComplete: true } index || next == log.EndOffset)
         {
@@ -22,7 +22,7 @@ internal static class ConditionCheck
         var unwritten = new OffsetSpan(log.EndOffset.Value, next.Value, IsNewestFirst: true);
         foreach (RecordCondition condition in conditions.Where(condition => condition.IsOfKey))
         {
-            _ = index.Find(KeyEntry.HashOf(condition.Key.Span, log.Owner.Context.Options), unwritten, wanted: 1, found);
+            _ = index.Find(KeyEntry.HashOf(condition.Key.Span, context.Options), unwritten, wanted: 1, found);
             if (found.Count > 0)
             {
                 return true;
@@ -35,7 +35,7 @@ internal static class ConditionCheck
     /// <param name="append">An append with conditions.</param>
     /// <param name="log">The log. <see cref="NeedsUnwritten"/> must be false.</param>
     /// <param name="next">The offset that the append's first record would get.</param>
-    public static bool TrySettle(PendingAppend append, OpenLog log, Offset next)
+    public bool TrySettle(PendingAppend append, OpenLog log, Offset next)
     {
         try
         {
@@ -43,7 +43,7 @@ internal static class ConditionCheck
         }
         catch (DamagedRunException damage)
         {
-            log.Owner.Keys.Indexer.Repair(damage);
+            keys.Indexer.Repair(damage);
             append.Refuse(ErrorCode.OffsetNotAvailable, damage.Message);
         }
         catch (IOException failure)
@@ -53,7 +53,7 @@ internal static class ConditionCheck
         return true;
     }
 
-    private static bool TryRefuse(PendingAppend append, OpenLog log, Offset next)
+    private bool TryRefuse(PendingAppend append, OpenLog log, Offset next)
     {
         List<AppendConflict>? conflicts = null;
         List<ReadOnlyMemory<byte>>? tiered = null;
@@ -79,11 +79,11 @@ internal static class ConditionCheck
         }
         if (tiered is not null)
         {
-            log.Owner.Keys.Download(tiered);
+            keys.Download(tiered);
             append.Refuse(ErrorCode.OffsetNotAvailable, "The last record of a key with a condition is being read from the tier. Retry.");
             return true;
         }
-        log.Owner.Context.Metrics.ConditionsChecked(append.Conditions.Count, conflicts?.Count ?? 0);
+        context.Metrics.ConditionsChecked(append.Conditions.Count, conflicts?.Count ?? 0);
         if (conflicts is not null)
         {
             // The reply waits until its reason is committed, like a write. Otherwise, it could name a record that a failover removes.
@@ -93,14 +93,19 @@ internal static class ConditionCheck
     }
 
     // Returns null if the answer is in the tier, or if it has refused the append.
-    private static KeyState? FindLast(PendingAppend append, ReadOnlyMemory<byte> key, OpenLog log)
+    private KeyState? FindLast(PendingAppend append, ReadOnlyMemory<byte> key, OpenLog log)
     {
         if (log.Keys is not { IsComplete: true } index)
         {
-            append.Refuse(ErrorCode.OffsetNotAvailable, log.Owner.Keys.Indexer.DescribeWait());
+            append.Refuse(ErrorCode.OffsetNotAvailable, keys.Indexer.DescribeWait());
             return null;
         }
-        using var cursor = new KeyCursor(log.Owner, key, new OffsetSpan(log.ReadableStart.Value, log.EndOffset.Value, IsNewestFirst: true));
+        using var cursor = new KeyCursor(
+            context,
+            health,
+            key,
+            new OffsetSpan(log.ReadableStart.Value, log.EndOffset.Value, IsNewestFirst: true)
+        );
         KeyStep step;
         while ((step = cursor.MoveNext(index)) == KeyStep.Batch)
         {

@@ -24,11 +24,11 @@ internal sealed class DamagedLogException(string message) : IOException(message)
 /// Visits the batches in which the index suspects a key, and finds the records that really have it. So a hash collision or a deleted
 /// record only costs a read. Not thread-safe; blocks.
 /// </summary>
-internal sealed class KeyCursor(PartitionLog owner, ReadOnlyMemory<byte> key, OffsetSpan span) : IDisposable
+internal sealed class KeyCursor(LogContext context, LogHealth health, ReadOnlyMemory<byte> key, OffsetSpan span) : IDisposable
 {
     private const int WantedMax = 8_192;
 
-    private readonly ulong _hash = KeyEntry.HashOf(key.Span, owner.Context.Options);
+    private readonly ulong _hash = KeyEntry.HashOf(key.Span, context.Options);
 
     // The index's last answer, of which the offsets from _next on are not visited yet.
     private readonly List<long> _candidates = [];
@@ -70,10 +70,12 @@ internal sealed class KeyCursor(PartitionLog owner, ReadOnlyMemory<byte> key, Of
         while (TryFindCandidate(index))
         {
             ReadOutcome read =
-                Candidate < index.Log.StartOffset ? ReadOutcome.Nothing : LogReader.ReadBatch(index.Log, Candidate, owner.Config);
+                Candidate < index.Log.StartOffset
+                    ? ReadOutcome.Nothing
+                    : LogReader.ReadBatch(index.Log, Candidate, index.Log.Settings.Config);
             ObjectDisposedException.ThrowIf(read.IsStale && index.Log.IsReleased, index.Log);
             // Checked after the read, because the start offset rises before a segment is removed.
-            if (Candidate < index.Log.StartOffset || (read.Damage is not null && Candidate < owner.TieredEnd))
+            if (Candidate < index.Log.StartOffset || (read.Damage is not null && Candidate < index.Log.Tier.TieredEnd))
             {
                 read.Data.Dispose();
                 if (Candidate >= index.Log.ReadableStart)
@@ -161,7 +163,7 @@ internal sealed class KeyCursor(PartitionLog owner, ReadOnlyMemory<byte> key, Of
 
     private DamagedLogException Report(DamagedRange damage)
     {
-        owner.NoteDamage(damage);
+        health.ReportDamage(damage);
         return new DamagedLogException(
             $"The key may have a record in offsets {damage.From} up to {damage.To}, but {damage.File} is damaged at byte "
                 + $"{damage.PositionBytes}. Retry when the partition is repaired, or has another leader."

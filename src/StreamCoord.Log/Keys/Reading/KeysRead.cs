@@ -8,7 +8,7 @@ namespace StreamCoord.Log.Keys;
 /// Answers one <see cref="KeysRequest"/> from what was committed at one moment. It can pause for a download or a reopened log. Not
 /// thread-safe; blocks.
 /// </summary>
-internal sealed class KeysRead(PartitionLog owner, KeysRequest request) : IDisposable
+internal sealed class KeysRead(LogContext context, LogPositions positions, LogHealth health, KeysRequest request) : IDisposable
 {
     // Bounds the time for which a request takes a read thread. Batches without a wanted record count too.
     private const long VisitedBytesMax = 256 * 1024 * 1024;
@@ -17,7 +17,7 @@ internal sealed class KeysRead(PartitionLog owner, KeysRequest request) : IDispo
     // Bounds its time in the tier, below the timeout of a grain call.
     private const int DownloadsMax = 32;
 
-    private readonly (Offset HighWatermark, UndecidedTransaction[] Undecided) _view = owner.Positions.ReadCommitted();
+    private readonly (Offset HighWatermark, UndecidedTransaction[] Undecided) _view = positions.ReadCommitted();
     private readonly List<KeyResult> _results = new(request.Queries.Count);
     private readonly RecordBatchBuilder _builder = new();
     private readonly PooledBuffer _output = new();
@@ -52,7 +52,7 @@ internal sealed class KeysRead(PartitionLog owner, KeysRequest request) : IDispo
         while (_results.Count < request.Queries.Count)
         {
             KeyQuery query = request.Queries[_results.Count];
-            Cursor ??= new KeyCursor(owner, query.Key, SpanOf(query, index.Log));
+            Cursor ??= new KeyCursor(context, health, query.Key, SpanOf(query, index.Log));
             if (!TryAnswer(query, Cursor, index, out Offset? resume))
             {
                 return false;
@@ -170,8 +170,8 @@ internal sealed class KeysRead(PartitionLog owner, KeysRequest request) : IDispo
     private bool HasLaterRecord(KeyQuery query, KeyIndex index)
     {
         List<long> later = [];
-        var span = new OffsetSpan(_view.HighWatermark.Value, owner.LastStableOffset.Value, IsNewestFirst: true);
-        _ = index.Find(KeyEntry.HashOf(query.Key.Span, owner.Context.Options), span, wanted: 1, later);
+        var span = new OffsetSpan(_view.HighWatermark.Value, positions.LastStable.Value, IsNewestFirst: true);
+        _ = index.Find(KeyEntry.HashOf(query.Key.Span, context.Options), span, wanted: 1, later);
         return later.Count > 0;
     }
 }

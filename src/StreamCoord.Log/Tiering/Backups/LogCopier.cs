@@ -24,7 +24,7 @@ public sealed class LogCopier(BackupObjects objects, PartitionLog log, TierParti
     public Task<CopyState> StepAsync(CopyState state, Offset from, Offset to, LeaderEpoch cutEpoch, CancellationToken stop) =>
         BackupObjects.CallAsync(async () =>
         {
-            Offset cleanedTo = await log.QueryAsync(open => open.CleanedTo);
+            Offset cleanedTo = await log.Files.QueryAsync(open => open.CleanedTo);
             if (log.HighWatermark < to || cleanedTo > to)
             {
                 throw new IOException($"The leader's log {(cleanedTo > to ? "was compacted beyond" : "ends before")} offset {to}.");
@@ -47,7 +47,7 @@ public sealed class LogCopier(BackupObjects objects, PartitionLog log, TierParti
                             Copy = trimmed,
                         },
                         to,
-                        mayLackTombstones: log.Config.Compacts && !isFresh && (!isSameTerm || log.IsRemote(new(copy.End))),
+                        mayLackTombstones: log.Config.Compacts && !isFresh && (!isSameTerm || log.Tier.IsRemote(new(copy.End))),
                         stop
                     )
                     : null;
@@ -62,7 +62,7 @@ public sealed class LogCopier(BackupObjects objects, PartitionLog log, TierParti
         {
             using var local = new LocalObject(log, _tier.Options, lost.SizeBytes);
             // Opens the log, whose start is unknown before. The object's first batch may have begun before that.
-            var from = Offset.Max(new(lost.From), await log.QueryAsync(open => open.ReadableStart));
+            var from = Offset.Max(new(lost.From), await log.Files.QueryAsync(open => open.ReadableStart));
             if (
                 from.Value >= lost.Next
                 || await local.CopyAsync(from, new(lost.Next), (in header, _) => header.NextOffset.Value <= lost.Next) is not { } built
@@ -129,7 +129,9 @@ public sealed class LogCopier(BackupObjects objects, PartitionLog log, TierParti
         CancellationToken stop
     )
     {
-        long expectedBytes = log.IsRemote(from) ? long.MaxValue : await log.QueryAsync(open => LocalRanges.BytesFrom(open, from));
+        long expectedBytes = log.Tier.IsRemote(from)
+            ? long.MaxValue
+            : await log.Files.QueryAsync(open => LocalRanges.BytesFrom(open, from));
         using var local = new LocalObject(log, _tier.Options, expectedBytes);
         (Offset end, bool isComplete, bool hasGaps) = (from, false, false);
         (TierEntry Entry, ArraySegment<byte> Content)? built = await local.CopyAsync(from, to, (in header, batch) =>

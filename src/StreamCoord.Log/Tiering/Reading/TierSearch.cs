@@ -6,17 +6,21 @@ using StreamCoord.Records;
 namespace StreamCoord.Log.Tiering;
 
 /// <summary>Looks up offsets, times and epochs over both tiers of a log. Stateless.</summary>
-internal static class TierSearch
+internal sealed class TierSearch(LogContext context, LogPositions positions, LogTier logTier)
 {
     // Below the timeout of a grain call.
     private static readonly TimeSpan Timeout = TimeSpan.FromSeconds(20);
     private static readonly TimeSpan EstimateTimeout = TimeSpan.FromSeconds(1);
 
-    public static async Task<OffsetReply> FindOffsetAsync(PartitionLog log, long timestampMs, IsolationLevel isolation)
+    public async Task<OffsetReply> FindOffsetAsync(
+        long timestampMs,
+        IsolationLevel isolation,
+        Func<long, IsolationLevel, Task<OffsetReply>> findLocal
+    )
     {
         try
         {
-            return await SearchAsync(log, timestampMs, isolation).WaitAsync(Timeout, log.Context.Time);
+            return await SearchAsync(timestampMs, isolation, findLocal).WaitAsync(Timeout, context.Time);
         }
         catch (Exception failure) when (failure is TierException or TimeoutException)
         {
@@ -31,17 +35,17 @@ internal static class TierSearch
     /// <summary>
     /// Estimates a record's time from the index, or returns -1. Lags are measured often, and must not cost a download each.
     /// </summary>
-    public static async Task<long> FindTimestampAsync(PartitionLog log, Offset offset)
+    public async Task<long> FindTimestampAsync(Offset offset)
     {
-        Task<long> estimate = EstimateAsync().WaitAsync(EstimateTimeout, log.Context.Time);
+        Task<long> estimate = EstimateAsync().WaitAsync(EstimateTimeout, context.Time);
         return (await Task.WhenAny(estimate)).Exception is null ? await estimate : -1;
 
         async Task<long> EstimateAsync() =>
-            await log
-                .Remote.Tier.ListAsync((await log.Remote.FindManifestAsync(offset + 1)).Entries, each => each.Next > offset.Value)
+            await logTier
+                .Remote.Tier.ListAsync((await logTier.Remote.FindManifestAsync(offset + 1)).Entries, each => each.Next > offset.Value)
                 .FirstOrDefaultAsync()
                 is { } entry
-                ? (await log.Remote.Tier.GetIndexAsync(entry))
+                ? (await logTier.Remote.Tier.GetIndexAsync(entry))
                     .Blocks.Where(block => block.Next > offset.Value)
                     .Select(block => block.MaxTimestampMs)
                     .FirstOrDefault(-1)
@@ -49,27 +53,31 @@ internal static class TierSearch
     }
 
     /// <summary>Corrects the end of an epoch that is older than all on this disk.</summary>
-    public static async Task<EpochStart> FindEpochEndAsync(PartitionLog log, LeaderEpoch epoch, EpochStart local)
+    public async Task<EpochStart> FindEpochEndAsync(LeaderEpoch epoch, EpochStart local)
     {
-        IReadOnlyList<TierEpoch> epochs = (await log.Remote.FindManifestAsync(local.StartOffset)).Epochs;
+        IReadOnlyList<TierEpoch> epochs = (await logTier.Remote.FindManifestAsync(local.StartOffset)).Epochs;
         long end = epochs.FirstOrDefault(each => each.Epoch > epoch.Value)?.From ?? local.StartOffset.Value;
         return new EpochStart(
             new(epochs.LastOrDefault(each => each.Epoch <= epoch.Value)?.Epoch ?? epoch.Value),
-            Offset.Max(log.StartOffset, new(end))
+            Offset.Max(positions.ReadableStart, new(end))
         );
     }
 
-    private static async Task<OffsetReply> SearchAsync(PartitionLog log, long timestampMs, IsolationLevel isolation)
+    private async Task<OffsetReply> SearchAsync(
+        long timestampMs,
+        IsolationLevel isolation,
+        Func<long, IsolationLevel, Task<OffsetReply>> findLocal
+    )
     {
         // The disk is searched first, so that what it drops meanwhile is found in the tier.
-        OffsetReply local = await log.FindLocalOffsetAsync(timestampMs, isolation);
-        (Offset start, Offset end) = (log.StartOffset, Offset.Min(log.LocalStartOffset, log.ReadableEnd(isolation)));
+        OffsetReply local = await findLocal(timestampMs, isolation);
+        (Offset start, Offset end) = (positions.ReadableStart, Offset.Min(positions.Start, positions.ReadableEnd(isolation)));
         switch (timestampMs)
         {
-            case OffsetTimestamps.Earliest when log.HasTier && log.IsRemote(local.Offset):
-                return local with { LeaderEpoch = log.Remote.Known?.EpochOf(local.Offset.Value) ?? LeaderEpoch.Unknown };
+            case OffsetTimestamps.Earliest when logTier.Exists && logTier.IsRemote(local.Offset):
+                return local with { LeaderEpoch = logTier.Remote.Known?.EpochOf(local.Offset.Value) ?? LeaderEpoch.Unknown };
             case OffsetTimestamps.LatestTiered or OffsetTimestamps.EarliestPendingUpload:
-                TierManifest uploaded = await log.Remote.FindManifestAsync(log.TieredEnd);
+                TierManifest uploaded = await logTier.Remote.FindManifestAsync(logTier.TieredEnd);
                 long offset =
                     timestampMs == OffsetTimestamps.LatestTiered
                         ? (uploaded.End > start.Value ? uploaded.End - 1 : -1)
@@ -77,15 +85,15 @@ internal static class TierSearch
                 return local with
                 {
                     Offset = new(offset),
-                    LeaderEpoch = offset < uploaded.End ? uploaded.EpochOf(offset) : log.EpochBefore(new(offset + 1)),
+                    LeaderEpoch = offset < uploaded.End ? uploaded.EpochOf(offset) : positions.Epochs.Before(new(offset + 1)),
                 };
             case >= 0 or OffsetTimestamps.MaxTimestamp when start < end:
-                TierManifest manifest = await log.Remote.FindManifestAsync(end);
+                TierManifest manifest = await logTier.Remote.FindManifestAsync(end);
                 long wantedMs =
                     timestampMs >= 0
                         ? timestampMs
-                        : await FindNewestMsAsync(log.Remote.Tier, manifest.Entries, (start, end), Math.Max(0, local.TimestampMs));
-                return await FindFirstAsync(log.Remote.Tier, manifest, (start, end), wantedMs) is { } found
+                        : await FindNewestMsAsync(logTier.Remote.Tier, manifest.Entries, (start, end), Math.Max(0, local.TimestampMs));
+                return await FindFirstAsync(logTier.Remote.Tier, manifest, (start, end), wantedMs) is { } found
                     ? new(ErrorCode.None, null, found.Offset, found.TimestampMs, found.Epoch)
                     : local;
             default:

@@ -11,13 +11,13 @@ public sealed record ReplicaRecords(Offset LocalStart, Func<string, long, long, 
     /// <exception cref="IOException">The disk lacks the records, or the upload failed.</exception>
     public static async Task<TierEntry> UploadFromAsync(PartitionLog log, string key, long from, long to, CancellationToken stop)
     {
-        ProducerStates producers = await log.QueryAsync(open => LocalRanges.ProducersAt(open, new(from)));
-        using var local = new LocalObject(log, log.KnownSizeBytes ?? 0);
+        ProducerStates producers = await log.Files.QueryAsync(open => LocalRanges.ProducersAt(open, new(from)));
+        using var local = new LocalObject(log, log.Files.KnownSizeBytes ?? 0);
         if (await local.BuildAsync(new(from), Offset.Min(new(to), log.LastStableOffset), producers) is not { } built)
         {
             throw new TierException($"The disk does not have offset {from}.");
         }
-        await log.Remote.Tier.PutAsync(key, built.Content, stop);
+        await log.Tier.Remote.Tier.PutAsync(key, built.Content, stop);
         return built.Entry with { Key = key };
     }
 }

@@ -63,7 +63,7 @@ internal sealed class TierRepair(PartitionLog log, ManifestWriter writer)
             return RepairOutcome.Repaired;
         }
         // Records are not given up while a disk may still deliver them.
-        if (failures is [var first, ..] && !(acceptsLoss && log.DamagedFrom?.Value < damaged.Next))
+        if (failures is [var first, ..] && !(acceptsLoss && log.Health.DamagedFrom?.Value < damaged.Next))
         {
             throw first;
         }

@@ -12,7 +12,7 @@ internal sealed class LocalObject(PartitionLog log, TierOptions options, long ex
     private readonly ObjectBuilder _builder = new((int)Math.Min(options.ObjectBytes, expectedBytes));
 
     public LocalObject(PartitionLog log, long expectedBytes)
-        : this(log, log.Remote.Tier.Options, expectedBytes) { }
+        : this(log, log.Tier.Remote.Tier.Options, expectedBytes) { }
 
     /// <summary>Sees a batch that fits into the object. Returns false to end the object before it.</summary>
     public delegate bool BatchTaker(in BatchHeader header, ReadOnlySpan<byte> batch);
@@ -45,7 +45,7 @@ internal sealed class LocalObject(PartitionLog log, TierOptions options, long ex
         {
             return null;
         }
-        AbortedRange[] aborted = await log.QueryAsync(open => LocalRanges.AbortedIn(open, from, next));
+        AbortedRange[] aborted = await log.Files.QueryAsync(open => LocalRanges.AbortedIn(open, from, next));
         producers.Expire(log.Context.Options.ProducerIdExpirationMs, log.Context.Now);
         producers.Undecided.ForgetBelow(next);
         byte[] snapshot = ProducerSnapshot.At(next, producers);
@@ -64,7 +64,7 @@ internal sealed class LocalObject(PartitionLog log, TierOptions options, long ex
 
     private async Task<RecordData> ReadOwnAsync(Offset from)
     {
-        ReplicaRead chunk = await log.ReadForReplicaAsync(from, ReadBytes);
+        ReplicaRead chunk = await log.Reads.ReadForReplicaAsync(from, ReadBytes);
         return chunk.Damage is { } damage && _builder.SizeBytes == 0
             ? throw new TierException($"Offsets {damage.From} up to {damage.To} are damaged on this disk, and cannot be uploaded.")
             : chunk.Data;
@@ -72,7 +72,7 @@ internal sealed class LocalObject(PartitionLog log, TierOptions options, long ex
 
     private async Task<RecordData> ReadCommittedAsync(Offset from)
     {
-        FetchReply reply = await log.ReadAsync(from, ReadBytes);
+        FetchReply reply = await log.Reads.ReadAsync(from, ReadBytes);
         return reply.Error != ErrorCode.None && _builder.SizeBytes == 0
             ? throw new IOException($"Offset {from} could not be read: {reply.Message ?? reply.Error.WireName()}")
             : reply.Data;

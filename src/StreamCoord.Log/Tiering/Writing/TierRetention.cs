@@ -11,11 +11,11 @@ internal sealed class TierRetention(PartitionLog log, ManifestWriter writer)
     /// <summary>The manifest must be from before the pending bytes were measured, or some would count twice.</summary>
     public async Task ApplyAsync(TierManifest manifest, long pendingBytes, CancellationToken stop)
     {
-        RecordHolds holds = await log.FindHoldsAsync();
+        RecordHolds holds = await log.Maintenance.FindHoldsAsync();
         (LogConfig config, ClockReading now) = (log.Config, log.Context.Now);
         long start = Offset.Max(log.StartOffset, holds.FindFinished(config)).Value;
         bool deletes = config.Deletes;
-        long expiresBelow = config.Mirror is null ? long.MaxValue : log.ExpiresBelow.Value;
+        long expiresBelow = config.Mirror is null ? long.MaxValue : log.Maintenance.ExpiresBelow.Value;
         long excessBytes = deletes && config.RetentionBytes >= 0 ? manifest.SizeBytes + pendingBytes - config.RetentionBytes : -1;
         // The objects up to dueTo have expired. Those up to expiredTo are not held either, and dueBytes is the size of the rest.
         (long dueTo, long expiredTo, long dueBytes) = (0, 0, 0);
@@ -33,9 +33,9 @@ internal sealed class TierRetention(PartitionLog log, ManifestWriter writer)
                 }
             }
             // While the log starts on the disk, its maintenance reports this.
-            if (log.IsRemote(log.StartOffset))
+            if (log.Tier.IsRemote(log.StartOffset))
             {
-                log.Held.NoteExpired(new(dueBytes, holds.FindRefusal(due)));
+                log.Maintenance.Held.NoteExpired(new(dueBytes, holds.FindRefusal(due)));
             }
         }
         finally
@@ -43,7 +43,7 @@ internal sealed class TierRetention(PartitionLog log, ManifestWriter writer)
             // Also while the bucket is down, so that expired records leave the disk.
             await (
                 Math.Max(expiredTo, manifest.Start) > log.StartOffset.Value
-                    ? log.RaiseStartOffsetAsync(new(Math.Max(expiredTo, manifest.Start)))
+                    ? log.Maintenance.RaiseStartOffsetAsync(new(Math.Max(expiredTo, manifest.Start)))
                     : Task.CompletedTask
             );
         }

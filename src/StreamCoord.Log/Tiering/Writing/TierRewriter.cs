@@ -17,7 +17,7 @@ internal sealed class TierRewriter(PartitionLog log, ManifestWriter writer)
     private Tier Tier => writer.Tier;
 
     public async Task<bool> IsDueAsync() =>
-        log.BackupNeedsFrom is null && (writer.Current.Entries.Any(IsForeign) || (await PlanAsync()).Count > 0);
+        log.Maintenance.BackupNeedsFrom is null && (writer.Current.Entries.Any(IsForeign) || (await PlanAsync()).Count > 0);
 
     public async Task RunAsync(CancellationToken stop)
     {
@@ -47,9 +47,9 @@ internal sealed class TierRewriter(PartitionLog log, ManifestWriter writer)
         {
             _dirty = (manifest.Version, await Tier.ListAsync(manifest.Entries, entry => entry.Next > manifest.CleanedTo).ToListAsync());
         }
-        RecordHolds holds = await log.FindHoldsAsync();
+        RecordHolds holds = await log.Maintenance.FindHoldsAsync();
         (int released, HeldRange held) = holds.Release([.. _dirty.Entries.Select(entry => (new Offset(entry.Next), entry.SizeBytes))]);
-        log.Held.NoteUncompacted(held);
+        log.Maintenance.Held.NoteUncompacted(held);
         List<TierEntry> dirty =
         [
             .. _dirty
@@ -76,7 +76,7 @@ internal sealed class TierRewriter(PartitionLog log, ManifestWriter writer)
         var cleaner = new BatchCleaner(WithTimeForFollowers(log.Config), log.Context.Options.EffectiveCompactionKeysMax, log.Context.Now)
         {
             TombstonesStayFrom = log.LocalStartOffset,
-            KeptMsMin = log.KeepsTombstones?.Invoke() == true ? long.MaxValue : 0,
+            KeptMsMin = log.Settings.Owner?.KeepsTombstones == true ? long.MaxValue : 0,
         };
         Offset mappedTo = await MapAsync(dirty, cleaner, stop);
         List<TierEntry> group = [];
@@ -101,7 +101,7 @@ internal sealed class TierRewriter(PartitionLog log, ManifestWriter writer)
 
     // A follower rolls its segments at other offsets, so it may keep a record for one more local retention and round of maintenance.
     private LogConfig WithTimeForFollowers(LogConfig config) =>
-        log.CommitLimit == LogPositions.NoLimit
+        log.Replication.CommitLimit == LogPositions.NoLimit
             ? config
             : config with
             {

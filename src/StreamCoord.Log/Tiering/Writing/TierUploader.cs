@@ -43,7 +43,7 @@ internal sealed class TierUploader(PartitionLog log, LeaderEpoch epoch, Manifest
         (Backlog known, Offset from, Offset end) = (_backlog, From, log.EndOffset);
         if ((known.From, known.End) != (from, end))
         {
-            long sizeBytes = from >= end ? 0 : await log.QueryAsync(open => LocalRanges.BytesFrom(open, from));
+            long sizeBytes = from >= end ? 0 : await log.Files.QueryAsync(open => LocalRanges.BytesFrom(open, from));
             _backlog = known = new Backlog(
                 from,
                 end,
@@ -110,7 +110,7 @@ internal sealed class TierUploader(PartitionLog log, LeaderEpoch epoch, Manifest
         {
             // A damaged or missing object must not stop later uploads.
         }
-        return await log.QueryAsync(open => LocalRanges.ProducersAt(open, from));
+        return await log.Files.QueryAsync(open => LocalRanges.ProducersAt(open, from));
     }
 
     // SinceMs is when the first of the records was noticed, on the steady clock.

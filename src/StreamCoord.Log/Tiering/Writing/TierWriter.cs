@@ -34,7 +34,7 @@ public sealed class TierWriter
     public Func<Task<IReadOnlyList<ReplicaRecords>>> ListFollowers { get; set; } = () => Task.FromResult<IReadOnlyList<ReplicaRecords>>([]);
 
     /// <summary>Whether <see cref="CheckAsync"/> has work.</summary>
-    public bool IsCheckDue => !HasEnded && (_readBack.IsDue || _log.Remote.Suspect is not null);
+    public bool IsCheckDue => !HasEnded && (_readBack.IsDue || _log.Tier.Remote.Suspect is not null);
 
     /// <summary>Whether another writer must be opened.</summary>
     public bool HasEnded => _manifest.IsBroken || _log.Epoch != _epoch;
@@ -69,10 +69,10 @@ public sealed class TierWriter
     /// <summary>Fences earlier writers. If the tier has records that the log has since replaced, it drops them.</summary>
     public static async Task<TierWriter> OpenAsync(PartitionLog log, LeaderEpoch epoch, CancellationToken stop)
     {
-        var writer = new TierWriter(log, epoch, await ManifestWriter.OpenAsync(log.Remote, epoch));
+        var writer = new TierWriter(log, epoch, await ManifestWriter.OpenAsync(log.Tier.Remote, epoch));
         // A complete backup was restored. The original cluster's objects are not needed, and may be gone.
         long end =
-            writer.Manifest.BytesOutside(writer._manifest.Owner) > 0 && !log.IsRemote(log.StartOffset)
+            writer.Manifest.BytesOutside(writer._manifest.Owner) > 0 && !log.Tier.IsRemote(log.StartOffset)
                 ? 0
                 : FindCommonEnd(log, writer.Manifest);
         await (end < writer.Manifest.End ? writer.CutAsync(end, stop) : Task.CompletedTask);
@@ -81,14 +81,16 @@ public sealed class TierWriter
         var missing = new Offset(Math.Max(log.StartOffset.Value, Math.Max(writer.Manifest.Start, writer.Manifest.End)));
         if (missing < local)
         {
-            log.ReportLost(missing, local);
-            log.NoteLost();
+            log.Health.ReportLost(missing, local);
+            log.Health.NoteLost();
         }
         if (log.StartOffset.Value < writer.Manifest.Start || writer.Manifest.Entries.Count == 0)
         {
-            await log.RaiseStartOffsetAsync(writer.Manifest.Entries.Count == 0 ? log.LocalStartOffset : new(writer.Manifest.Start));
+            await log.Maintenance.RaiseStartOffsetAsync(
+                writer.Manifest.Entries.Count == 0 ? log.LocalStartOffset : new(writer.Manifest.Start)
+            );
         }
-        log.ReadBack = log.Remote.Tier.Options.ReadBack ? writer._readBack : null;
+        log.Tier.ReadBack = log.Tier.Remote.Tier.Options.ReadBack ? writer._readBack : null;
         writer.Publish();
         return writer;
     }
@@ -98,15 +100,15 @@ public sealed class TierWriter
     /// </summary>
     public static async Task CatchUpAsync(PartitionLog log, LeaderEpoch epoch)
     {
-        if (!log.HasTier || (await log.Remote.LoadAsync(syncs: true)).Version == 0)
+        if (!log.Tier.Exists || (await log.Tier.Remote.LoadAsync(syncs: true)).Version == 0)
         {
             return;
         }
-        TierManifest manifest = (await ManifestWriter.OpenAsync(log.Remote, epoch)).Current;
+        TierManifest manifest = (await ManifestWriter.OpenAsync(log.Tier.Remote, epoch)).Current;
         if (FindCommonEnd(log, manifest) < manifest.End && log.EpochBefore(log.EndOffset) <= manifest.EpochOf(manifest.End - 1))
         {
-            byte[]? producers = await log.Remote.Tier.FindProducersAsync(manifest, CancellationToken.None);
-            await log.FollowAsync(
+            byte[]? producers = await log.Tier.Remote.Tier.FindProducersAsync(manifest, CancellationToken.None);
+            await log.Follower.FollowAsync(
                 new()
                 {
                     BeginAt = new(manifest.End),
@@ -124,7 +126,7 @@ public sealed class TierWriter
     {
         TierManifest manifest = Manifest;
         long pendingBytes = await _uploader.MeasureAsync();
-        await (_log.BackupNeedsFrom is not null ? Task.CompletedTask : _retention.ApplyAsync(manifest, pendingBytes, stop));
+        await (_log.Maintenance.BackupNeedsFrom is not null ? Task.CompletedTask : _retention.ApplyAsync(manifest, pendingBytes, stop));
     }
 
     /// <summary>Uploads one object if that is due. Returns its size, or 0.</summary>
@@ -156,10 +158,10 @@ public sealed class TierWriter
     /// <summary>Checks and repairs the objects whose records are due to leave the disk, and one that a read found damaged.</summary>
     public async Task CheckAsync(CancellationToken stop)
     {
-        if (_log.Remote.Suspect is { } suspect)
+        if (_log.Tier.Remote.Suspect is { } suspect)
         {
             await RepairAsync(suspect.Value, acceptsLoss: false, stop);
-            _log.Remote.NoteChecked();
+            _log.Tier.Remote.NoteChecked();
         }
         for (long? repaired = null; _readBack.IsDue && await _readBack.FindDamageAsync(stop) is { } damaged; repaired = damaged)
         {
@@ -168,7 +170,7 @@ public sealed class TierWriter
                     ? throw new TierException($"The object with offset {damaged} is damaged again after its repair. Check the store.")
                     : await RepairAsync(damaged, acceptsLoss: false, stop);
         }
-        await _log.MaintainAsync();
+        await _log.Maintenance.MaintainAsync();
     }
 
     /// <summary>Checks the object with an offset. If it is damaged, uploads it again from a replica's disk.</summary>
@@ -181,8 +183,8 @@ public sealed class TierWriter
     /// <summary>Gives up all objects, because tiering was turned off. The log then starts with its local records.</summary>
     public async Task ClearAsync(CancellationToken stop)
     {
-        (_log.TieredEnd, _log.ReadBack) = (Offset.Zero, null);
-        await _log.RaiseStartOffsetAsync(_log.LocalStartOffset);
+        (_log.Tier.TieredEnd, _log.Tier.ReadBack) = (Offset.Zero, null);
+        await _log.Maintenance.RaiseStartOffsetAsync(_log.LocalStartOffset);
         await CutAsync(0, stop);
     }
 
@@ -222,7 +224,7 @@ public sealed class TierWriter
             async (manifest, entries) =>
             {
                 // A replica that no longer leads may have been truncated before the comparison.
-                _log.TieredEnd = HasEnded ? throw new TierException("This replica no longer leads the partition.") : Offset.Zero;
+                _log.Tier.TieredEnd = HasEnded ? throw new TierException("This replica no longer leads the partition.") : Offset.Zero;
                 TierEntry? split = await _manifest
                     .Tier.ListAsync(manifest.Entries, entry => entry.From < end && end < entry.Next)
                     .FirstOrDefaultAsync(stop);
@@ -238,5 +240,5 @@ public sealed class TierWriter
             }
         );
 
-    private void Publish() => _log.TieredEnd = HasEnded ? _log.TieredEnd : new(Manifest.End);
+    private void Publish() => _log.Tier.TieredEnd = HasEnded ? _log.Tier.TieredEnd : new(Manifest.End);
 }

@@ -87,7 +87,7 @@ internal sealed class AbsentKeyCheck(IServiceProvider services) : IAppendCheck
         var batches = new BatchSequence(append.Request.Data.Bytes.Span);
         while (batches.MoveNext(out _, out ReadOnlySpan<byte> batch))
         {
-            using var records = new RecordReader(batch, append.Log.DecompressedBytesMax);
+            using var records = new RecordReader(batch, append.Log.Appends.DecompressedBytesMax);
             for (; keys.Count < AppendCondition.PerAppendMax && records.MoveNext(out RecordView record); index++)
             {
                 if (!record.Key.IsNull && DemandsAbsence(record))

@@ -41,7 +41,7 @@ internal sealed class AppendChecks
             }
         }
         return checks is null
-            ? log.AppendInlineAsync(request)
+            ? log.Appends.AppendInlineAsync(request)
             : CheckAsync(new ClientAppend(topic, replica.Partition, log, config, request), checks);
     }
 

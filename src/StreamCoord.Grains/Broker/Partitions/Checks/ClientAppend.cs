@@ -14,11 +14,12 @@ internal sealed record ClientAppend(string Topic, int Partition, PartitionLog Lo
     public IReadOnlyDictionary<int, AppendConflict>? ConflictsElsewhere { get; set; }
 
     /// <summary>Queues the batches in the log before it returns.</summary>
-    public Task<AppendReply> EnterLogAsync() => OnlyEpoch is { } epoch ? AppendInEpochAsync(epoch) : Log.AppendInlineAsync(Request);
+    public Task<AppendReply> EnterLogAsync() => OnlyEpoch is { } epoch ? AppendInEpochAsync(epoch) : Log.Appends.AppendInlineAsync(Request);
 
     private async Task<AppendReply> AppendInEpochAsync(LeaderEpoch epoch)
     {
-        AppendReply reply = await Log.AppendInEpochAsync(Request with { ConflictsElsewhere = ConflictsElsewhere }, epoch)
+        AppendReply reply = await Log
+            .Appends.AppendInEpochAsync(Request with { ConflictsElsewhere = ConflictsElsewhere }, epoch)
             .ConfigureAwait(false);
         return reply.Error == ErrorCode.FencedLeaderEpoch
             ? AppendReply.Refused(ErrorCode.NotLeaderOrFollower, "The partition's leader epoch changed. Retry the request.")

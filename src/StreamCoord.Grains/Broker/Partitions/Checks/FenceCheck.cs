@@ -19,7 +19,7 @@ internal sealed class FenceCheck(FenceHolders holders) : IAppendCheck
     // The holder is compared in the append's turn, so that no record of a later holder can enter the log in between.
     public Verdict Check(ClientAppend append)
     {
-        FenceClaim claim = FenceClaim.Read(append.Request, append.Log.DecompressedBytesMax);
+        FenceClaim claim = FenceClaim.Read(append.Request, append.Log.Appends.DecompressedBytesMax);
         return new Verdict(InTurn: () => CheckHolderAsync(append, claim, append.Config.FencePath!));
     }
 

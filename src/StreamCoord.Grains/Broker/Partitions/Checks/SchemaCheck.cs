@@ -22,7 +22,7 @@ internal sealed class SchemaCheck(IServiceProvider services) : IAppendCheck
             return null;
         }
         var filter = new SchemaFilter(append.Topic, append.Config, registry.Current, registry.Parser);
-        Task<AppendReply> appending = append.Log.AppendInlineAsync(append.Request, filter);
+        Task<AppendReply> appending = append.Log.Appends.AppendInlineAsync(append.Request, filter);
         return filter.Problem is null ? appending : null;
     }
 
@@ -63,7 +63,7 @@ internal sealed class SchemaCheck(IServiceProvider services) : IAppendCheck
         var batches = new BatchSequence(append.Request.Data.Bytes.Span);
         while (batches.MoveNext(out _, out ReadOnlySpan<byte> batch))
         {
-            using var records = new RecordReader(batch, append.Log.DecompressedBytesMax);
+            using var records = new RecordReader(batch, append.Log.Appends.DecompressedBytesMax);
             while (records.MoveNext(out RecordView record))
             {
                 if (!filter.Accepts(record))

@@ -42,6 +42,8 @@ internal sealed class DeletedTopicCache : IDisposable
             LoadAsync,
             RefreshAsync
         );
+        // The record of a deletion outlasts the topic's return until its consumers have had the time to read its tombstones.
+        replicas.KeepTombstonesWhile(topicId => !Loaded.IsCompleted || Find(topicId) is not null);
     }
 
     /// <summary>Raised after a record has changed. Handlers must not block.</summary>

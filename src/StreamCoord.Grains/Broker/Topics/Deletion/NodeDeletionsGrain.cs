@@ -68,6 +68,6 @@ internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistr
         }
         // This opens a log that has not been used since the startup.
         await replica.FindEndAsync();
-        return (replica.Log.EndOffset - replica.Log.StartOffset, (await replica.Log.MeasureAsync()).SizeBytes);
+        return (replica.Log.EndOffset - replica.Log.StartOffset, (await replica.Log.Lookups.MeasureAsync()).SizeBytes);
     }
 }

@@ -13,14 +13,14 @@ internal sealed record MirroredLog(TopicPartition Name, LeaderTerm Term)
     public PartitionLog Log => Term.Log;
 
     /// <summary>The source's start, as far as <see cref="FollowStartAsync"/> has applied it.</summary>
-    public Offset FollowedStart => Term.Settings.IsProtected ? Offset.Max(Log.StartOffset, Log.ExpiresBelow) : Log.StartOffset;
+    public Offset FollowedStart => Term.Settings.IsProtected ? Offset.Max(Log.StartOffset, Log.Maintenance.ExpiresBelow) : Log.StartOffset;
 
     /// <summary>Queues the batches before it returns, and completes when they are committed.</summary>
     public async Task AppendAsync(Memory<byte> batches, Offset end)
     {
         AppendReply reply = Term.CheckAppend() is var (error, message)
             ? AppendReply.Refused(error, message)
-            : await Log.AppendMirroredAsync(batches, end, Term.Epoch);
+            : await Log.Appends.AppendMirroredAsync(batches, end, Term.Epoch);
         MirrorException.ThrowIfFailed(reply.Error, reply.Message);
     }
 
@@ -29,11 +29,11 @@ internal sealed record MirroredLog(TopicPartition Name, LeaderTerm Term)
     {
         if (offset < Log.LocalStartOffset)
         {
-            FetchReply remote = await Log.ReadAsync(offset, 1);
+            FetchReply remote = await Log.Reads.ReadAsync(offset, 1);
             MirrorException.ThrowIfFailed(remote.Error, remote.Message);
             return remote.Data;
         }
-        ReplicaRead read = await Log.ReadForReplicaAsync(offset, 1);
+        ReplicaRead read = await Log.Reads.ReadForReplicaAsync(offset, 1);
         MirrorException.ThrowIfFailed(read.Error, $"Offset {offset} cannot be read here: {read.Error.WireName()}.");
         return read.Data;
     }
@@ -57,7 +57,9 @@ internal sealed record MirroredLog(TopicPartition Name, LeaderTerm Term)
         }
         using var batches = new PooledBuffer();
         int ended = 0;
-        foreach (ProducerDescription open in (await Log.ReadProducersAsync()).Where(each => each.OpenTransactionFrom != Offset.None))
+        foreach (
+            ProducerDescription open in (await Log.Lookups.ReadProducersAsync()).Where(each => each.OpenTransactionFrom != Offset.None)
+        )
         {
             var outcome = new TransactionMarker(IsCommit: committed.Contains(open.ProducerId), open.CoordinatorEpoch);
             using RecordData marker = outcome.ToBatch(open.ProducerId, open.Epoch, nowMs);
@@ -103,6 +105,6 @@ internal sealed record MirroredLog(TopicPartition Name, LeaderTerm Term)
     public async Task FollowStartAsync(Offset start)
     {
         bool isKept = await RecordRemoval.RaiseStartIfUnneededAsync(Term, start);
-        Log.ExpiresBelow = isKept ? start : Offset.Zero;
+        Log.Maintenance.ExpiresBelow = isKept ? start : Offset.Zero;
     }
 }

@@ -170,7 +170,7 @@ internal sealed class PartitionFollower(
                 Diverge(fetch, $"The source has another batch at offset {batches.First.BaseOffset}.");
                 return;
             }
-            if (target.Log.Refusal is { } full)
+            if (target.Log.Maintenance.Refusal is { } full)
             {
                 Fail(fetch, full.Message);
                 return;

@@ -134,7 +134,7 @@ internal sealed class PartitionTask(
                     + $"Save those from offset {shared} on, and delete the topic here to copy it again. {MirrorRemedies.BeforeDeletion}"
             );
         }
-        Offset unfinished = Offset.Max(shared, (await log.Log.FindHoldsAsync()).FindNeeded(end));
+        Offset unfinished = Offset.Max(shared, (await log.Log.Maintenance.FindHoldsAsync()).FindNeeded(end));
         SavedTail tail = tailOf(log);
         string action = $"let the resync truncate partition {name.Partition} at offset {kept}";
         if (await RecordRemoval.TryTruncateAsync(name.Topic, log.Term, kept, action, SaveAsync) is { } refusal)

@@ -38,7 +38,7 @@ internal sealed class SavedTail(MirroredLog local, IGrainFactory grains, Returni
             stop.ThrowIfCancellationRequested();
             // Beyond an open transaction, the outcomes are unknown, so everything is saved.
             IsolationLevel isolation = from < local.Log.LastStableOffset ? IsolationLevel.ReadCommitted : IsolationLevel.ReadUncommitted;
-            FetchReply read = await local.Log.ReadAsync(from, BatchBytes, isolation);
+            FetchReply read = await local.Log.Reads.ReadAsync(from, BatchBytes, isolation);
             using RecordData data = read.Data;
             MirrorException.ThrowIfFailed(
                 data.Bytes.IsEmpty ? ErrorCode.CorruptMessage : read.Error,

@@ -74,7 +74,7 @@ internal sealed class ShareReader(ShareTerm term, int readBytes) : IDisposable
         long end = term.Log.ReadableEnd(isolation).Value;
         FetchReply reply = await PartitionFailures.GuardAsync(
             term.Partition.Named,
-            () => term.Log.ReadAsync(new Offset(offset), readBytes, isolation),
+            () => term.Log.Reads.ReadAsync(new Offset(offset), readBytes, isolation),
             PartitionFailures.RefuseFetch
         );
         (_data, _unopened, _filter, _isolation) = (reply.Data, reply.Data.Bytes, new(reply.Aborted), isolation);

@@ -60,7 +60,7 @@ internal sealed class WaitingWorkers(SharePartition core, ShareTerm term, TimePr
         using var done = new CancellationTokenSource();
         Task grown =
             core.CanLock && core.CanAdmit
-                ? term.Log.WaitForRecordsAsync(new Offset(core.End), core.Settings.Isolation, done.Token)
+                ? term.Log.Reads.WaitForRecordsAsync(new Offset(core.End), core.Settings.Isolation, done.Token)
                 : _changed.Task;
         await Task.WhenAny(grown, _changed.Task)
             .ConfigureAwait(ConfigureAwaitOptions.ForceYielding | ConfigureAwaitOptions.ContinueOnCapturedContext);

@@ -40,7 +40,7 @@ internal sealed class FullQueueRounds(
         List<(PartitionReplica Replica, LeaderEpoch Epoch)> due = [];
         foreach (PartitionReplica replica in replicas.All.Where(each => each is { IsConfigured: true, IsInternal: false }))
         {
-            (LeaderEpoch epoch, bool isFull) = (replica.Log.Epoch, replica.Log.Refusal is not null);
+            (LeaderEpoch epoch, bool isFull) = (replica.Log.Epoch, replica.Log.Maintenance.Refusal is not null);
             // A full follower is checked too, or it would refuse producers without a reason when it becomes the leader.
             if (!isFull && (!hasQueue || !replica.IsLeading || (_checked.TryGetValue(replica, out LeaderEpoch last) && last == epoch)))
             {
@@ -64,7 +64,7 @@ internal sealed class FullQueueRounds(
             await configs.TryReadAsync(replica.TopicId);
             if (replica.IsConfigured)
             {
-                await replica.Log.RetainAsync();
+                await replica.Log.Maintenance.RetainAsync();
                 _checked[replica] = epoch;
             }
         }

@@ -54,7 +54,7 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
 
     private IEnumerable<ClusterProblem> ListFull() =>
         from replica in _replicas.All
-        let refusal = replica.Log.Refusal
+        let refusal = replica.Log.Maintenance.Refusal
         where refusal is not null && replica.IsLeading
         group refusal by (refusal.Reader, Topic: _topics.FindName(replica.TopicId)) into same
         let groupId = same.Key.Reader
@@ -78,12 +78,12 @@ internal sealed class HeldRecords : IProblemSource, IDisposable
     // The bytes are those of the group that is furthest behind.
     private IEnumerable<(QueueStarts Queue, string Topic, double Used)> List(IReadOnlyList<QueueStarts> known) =>
         from replica in _replicas.All
-        where replica.Log.HeldSizeBytes > 0 && replica.IsLeading
+        where replica.Log.Maintenance.HeldSizeBytes > 0 && replica.IsLeading
         let topic = _topics.FindName(replica.TopicId)
         let last = known
             .Where(queue => queue.Starts.Topics is not null)
             .MinBy(queue => queue.Find(replica.TopicId, topic, replica.Partition)?.From.Value)
         where topic is not null && last?.Find(replica.TopicId, topic, replica.Partition) is not null
-        group Math.Min(1, (double)replica.Log.HeldSizeBytes / last.BytesMax) by (last, topic) into used
+        group Math.Min(1, (double)replica.Log.Maintenance.HeldSizeBytes / last.BytesMax) by (last, topic) into used
         select (used.Key.last, used.Key.topic, used.Max());
 }

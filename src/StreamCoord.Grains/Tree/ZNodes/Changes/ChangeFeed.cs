@@ -71,7 +71,7 @@ internal sealed class ChangeFeed(PartitionLog log, LeaderEpoch term, string path
     {
         while (log.HighWatermark < log.EndOffset)
         {
-            await log.WaitForRecordsAsync(log.HighWatermark, stop);
+            await log.Reads.WaitForRecordsAsync(log.HighWatermark, stop);
             stop.ThrowIfCancellationRequested();
         }
         ChangePosition? position = null;

@@ -7,19 +7,106 @@ using StreamCoord.Replication;
 namespace StreamCoord.Log.Reading;
 
 /// <summary>
-/// Serves fetches and offset lookups by timestamp. Thread-safe; runs on I/O threads, concurrently with the writer. Only replica reads
-/// return records at or above the high watermark.
+/// Reads a log's batches, from the disk or the tier, and lets readers wait for more. Only a read for a replica returns records at or above
+/// the high watermark. Thread-safe; the public methods do not block. Reads run concurrently with the writer.
 /// </summary>
-internal sealed class LogQueries(LogContext context, PartitionLog owner)
+public sealed class LogReads
 {
+    private readonly LogContext _context;
+    private readonly LogSettings _settings;
+    private readonly LogPositions _positions;
+    private readonly LogHealth _health;
+    private readonly LogTier _tier;
+    private readonly LogFiles _files;
+
     // Null until a backlog is read from the disk. Set once, atomically.
     private ReadAhead? _ahead;
 
-    /// <summary>See <see cref="PartitionLog.ReadAsync"/>.</summary>
-    public Task<FetchReply> ReadAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
+    internal LogReads(LogContext context, LogSettings settings, LogPositions positions, LogHealth health, LogTier tier, LogFiles files) =>
+        (_context, _settings, _positions, _health, _tier, _files) = (context, settings, positions, health, tier, files);
+
+    /// <summary>Raised when the offsets that a reader sees change, and when the log stops serving.</summary>
+    public PartitionSignal Signal => _positions.Signal;
+
+    /// <summary>
+    /// Reads complete batches, starting with the one that contains <paramref name="from"/>. Returns at least one if any is below the high
+    /// watermark. The caller disposes the data.
+    /// </summary>
+    /// <param name="from">The first offset to read.</param>
+    /// <param name="maxBytes">The maximum bytes to return. The first batch may exceed it.</param>
+    /// <param name="isolation">The isolation level.</param>
+    /// <param name="batchBytesMax">
+    /// The maximum size of the first batch. For a larger batch, only its size is returned (<see cref="FetchReply.NeededBytes"/>).
+    /// </param>
+    /// <param name="mode">Whether the read may save a thread switch or a copy.</param>
+    public Task<FetchReply> ReadAsync(
+        Offset from,
+        int maxBytes,
+        IsolationLevel isolation = IsolationLevel.ReadUncommitted,
+        int batchBytesMax = int.MaxValue,
+        ReadMode mode = ReadMode.Pooled
+    ) =>
         mode == ReadMode.InlineOrFiles && _ahead?.Find(from) is { } loading
             ? ReadAfterAsync(loading, from, maxBytes, isolation, batchBytesMax)
             : ReadNowAsync(from, maxBytes, isolation, batchBytesMax, mode);
+
+    /// <summary>
+    /// Like <see cref="ReadAsync"/>, but returns <see cref="FileRecords"/> and never waits. Returns null if the batches are small, not
+    /// cached or not yet validated.
+    /// </summary>
+    public FetchReply? TryLocate(Offset from, int maxBytes, IsolationLevel isolation) =>
+        // A search would miss the cache, and so make the segment forget what is being checked.
+        _ahead?.Find(from)
+            is { IsCompleted: false }
+            ? null
+            : TryLocate(from, maxBytes, isolation, _ahead);
+
+    /// <summary>
+    /// Reads batches for a follower, including uncommitted and unflushed ones, starting with the batch that contains
+    /// <paramref name="from"/>. Returns up to <paramref name="maxBytes"/>, but at least one batch unless at the log end. The caller
+    /// disposes the data.
+    /// </summary>
+    public Task<ReplicaRead> ReadForReplicaAsync(Offset from, int maxBytes) =>
+        TryReadTailForReplica(from, maxBytes) is { } newest
+            ? Task.FromResult(newest)
+            : _context.Io.Reads.RunAsync(_files.Demand.Read(from), () => ReadForReplica(from, maxBytes));
+
+    /// <summary>True if the records from an offset on are probably too many for live work. Does not block.</summary>
+    public bool IsBulkFrom(Offset from) => _files.Demand.IsBulkFrom(from);
+
+    /// <summary>
+    /// Completes when records at or after <paramref name="offset"/> may be readable, the log is removed, a write fails, or the wait is
+    /// canceled.
+    /// </summary>
+    public Task WaitForRecordsAsync(Offset offset, CancellationToken cancellationToken) =>
+        WaitForRecordsAsync(offset, IsolationLevel.ReadUncommitted, cancellationToken);
+
+    /// <summary>Waits for records that are readable at the given isolation level.</summary>
+    public Task WaitForRecordsAsync(Offset offset, IsolationLevel isolation, CancellationToken cancellationToken)
+    {
+        Task wait = _positions.WaitAsync(cancellationToken);
+        if (_positions.ReadableEnd(isolation) > offset)
+        {
+            return Task.CompletedTask;
+        }
+        if (_positions.HighWatermark <= offset)
+        {
+            _files.Flusher.Want();
+        }
+        return wait;
+    }
+
+    /// <summary>
+    /// Flushes the records that were acknowledged without a flush, if the high watermark waits for that. With one replica, they are
+    /// readable afterwards.
+    /// </summary>
+    public ValueTask FlushAcknowledgedAsync() => _files.Flusher.FlushAcknowledgedAsync();
+
+    /// <summary>Starts the flush that a reader on another replica waits for. Does not block.</summary>
+    public void WantFlush() => _files.Flusher.Want();
+
+    /// <summary>Makes waiting fetches check the partition again, after a change that the log does not know of. Does not block.</summary>
+    public void RaiseSignal() => WokenFetches.Add(Signal.Raise());
 
     private async Task<FetchReply> ReadAfterAsync(Task loading, Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax)
     {
@@ -30,12 +117,12 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
 
     private Task<FetchReply> ReadNowAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
         TryReadCached(from, maxBytes, isolation, mode) is { } cached ? Task.FromResult(cached)
-        : owner.HasTier || owner.IsRemote(from) ? ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax, mode)
+        : _tier.Exists || _tier.IsRemote(from) ? ReadAnyTierAsync(from, maxBytes, isolation, batchBytesMax, mode)
         : ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, mode);
 
     private Task<FetchReply> ReadFromDiskAsync(Offset from, int maxBytes, IsolationLevel isolation, int batchBytesMax, ReadMode mode) =>
-        context.Io.Reads.RunAsync(
-            owner.Demand.Read(from),
+        _context.Io.Reads.RunAsync(
+            _files.Demand.Read(from),
             () => Read(from, maxBytes, isolation, batchBytesMax, mode),
             resumesInline: mode != ReadMode.Pooled
         );
@@ -44,7 +131,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     {
         while (true)
         {
-            OpenLog log = owner.EnsureOpen();
+            OpenLog log = _files.EnsureOpen();
             ReadRange range = RangeOf(log, from, isolation);
             if (!range.IsValid)
             {
@@ -54,8 +141,8 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
                     Message = $"Offset {from} is not in the log, which holds offsets {range.Start} up to {range.End}.",
                 };
             }
-            ReadOutcome outcome = LogReader.Read(log, from, range.Readable, maxBytes, owner.Config, batchBytesMax);
-            owner.Demand.NoteReader(outcome.Data.Bytes.Length);
+            ReadOutcome outcome = LogReader.Read(log, from, range.Readable, maxBytes, _settings.Config, batchBytesMax);
+            _files.Demand.NoteReader(outcome.Data.Bytes.Length);
             if (outcome.IsStale)
             {
                 continue;
@@ -69,7 +156,9 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             }
             if (TrySwapForFile(outcome.Data, from, isolation, mode) is { } located)
             {
-                ReadAhead ahead = _ahead ?? Interlocked.CompareExchange(ref _ahead, new ReadAhead(context, owner), null) ?? _ahead;
+                ReadAhead ahead = _ahead
+                    ?? Interlocked.CompareExchange(ref _ahead, new ReadAhead(_context, _settings, _positions, _files), null)
+                    ?? _ahead;
                 ahead.TryUse(from);
                 ahead.Start(outcome.Next, maxBytes);
                 return located;
@@ -81,7 +170,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             }
             if (outcome.Damage is { } damage)
             {
-                owner.NoteDamage(damage);
+                _health.ReportDamage(damage);
                 return reply with
                 {
                     Error = ErrorCode.CorruptMessage,
@@ -98,7 +187,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     /// <summary>The non-blocking fast path for a fetch from the page cache. Returns null if the read needs an I/O thread.</summary>
     private FetchReply? TryReadCached(Offset from, int maxBytes, IsolationLevel isolation, ReadMode mode)
     {
-        if (owner.UseIfOpen() is not { } log || RangeOf(log, from, isolation) is not { IsValid: true } range)
+        if (_files.UseIfOpen() is not { } log || RangeOf(log, from, isolation) is not { IsValid: true } range)
         {
             return null;
         }
@@ -133,19 +222,11 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         return located;
     }
 
-    /// <summary>See <see cref="PartitionLog.TryLocate"/>.</summary>
-    public FetchReply? TryLocate(Offset from, int maxBytes, IsolationLevel isolation) =>
-        // A search would miss the cache, and so make the segment forget what is being checked.
-        _ahead?.Find(from)
-            is { IsCompleted: false }
-            ? null
-            : TryLocate(from, maxBytes, isolation, _ahead);
-
     private FetchReply? TryLocate(Offset from, int maxBytes, IsolationLevel isolation, ReadAhead? ahead)
     {
         // Read first, so that a truncation during the search invalidates the result.
-        int truncations = owner.Truncations;
-        if (owner.UseIfOpen() is not { } log || RangeOf(log, from, isolation) is not { IsValid: true } range || from >= range.Readable)
+        int truncations = _files.Truncations;
+        if (_files.UseIfOpen() is not { } log || RangeOf(log, from, isolation) is not { IsValid: true } range || from >= range.Readable)
         {
             return null;
         }
@@ -158,7 +239,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             && (range.IsCommitted ? AbortedSearch.TryFindLoaded(log, from, batches.End) : []) is { } aborted
         )
         {
-            var records = new SegmentRecords(owner, truncations, segment, batches, context);
+            var records = new SegmentRecords(_files, truncations, segment, batches, _context);
             FetchReply reply = Reply(new RecordData(records, records.SizeBytes), range, aborted, FindBacklog(log, batches.End, range));
             int end = batches.Position + batches.SizeBytes;
             if (ahead?.TryUse(from) == true && !segment.Validated.Contains(end, end + 1))
@@ -171,16 +252,16 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
         return null;
     }
 
-    /// <summary>See <see cref="PartitionLog.ReadForReplicaAsync"/>.</summary>
-    public ReplicaRead ReadForReplica(Offset from, int maxBytes)
+    /// <summary>Like <see cref="ReadForReplicaAsync"/>, but blocks. Any I/O thread.</summary>
+    internal ReplicaRead ReadForReplica(Offset from, int maxBytes)
     {
         while (true)
         {
-            OpenLog log = owner.EnsureOpen();
-            ReadOutcome outcome = LogReader.Read(log, from, owner.EndOffset, maxBytes, owner.Config);
-            owner.Demand.NoteReader(outcome.Data.Bytes.Length);
+            OpenLog log = _files.EnsureOpen();
+            ReadOutcome outcome = LogReader.Read(log, from, _positions.End, maxBytes, _settings.Config);
+            _files.Demand.NoteReader(outcome.Data.Bytes.Length);
             // Uncommitted records can be truncated and overwritten during the read.
-            if (outcome.IsStale || (outcome.Damage is not null && owner.EnsureOpen() != log))
+            if (outcome.IsStale || (outcome.Damage is not null && _files.EnsureOpen() != log))
             {
                 continue;
             }
@@ -192,7 +273,7 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
             }
             if (outcome.Damage is { } damage)
             {
-                owner.NoteDamage(damage);
+                _health.ReportDamage(damage);
                 return ReplicaRead.Nothing with { Error = ErrorCode.CorruptMessage, Damage = damage };
             }
             return ForReplica(outcome.Data);
@@ -200,13 +281,13 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     }
 
     /// <summary>The non-blocking fast path for a replica read. Returns null if the read needs an I/O thread.</summary>
-    public ReplicaRead? TryReadTailForReplica(Offset from, int maxBytes)
+    private ReplicaRead? TryReadTailForReplica(Offset from, int maxBytes)
     {
-        if (owner.UseIfOpen() is not { } log || from < log.StartOffset)
+        if (_files.UseIfOpen() is not { } log || from < log.StartOffset)
         {
             return null;
         }
-        Offset end = owner.EndOffset;
+        Offset end = _positions.End;
         // A follower that is further behind must not take the time of the thread that reads the responses of the others.
         return from >= end ? ReplicaRead.Nothing
             : log.Segments is not [.., var active] || active.FindTail(from) is null ? null
@@ -230,26 +311,26 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     {
         while (true)
         {
-            if (!owner.IsRemote(from))
+            if (!_tier.IsRemote(from))
             {
                 FetchReply local = await ReadFromDiskAsync(from, maxBytes, isolation, batchBytesMax, mode);
                 bool hasLeftTheDisk =
                     local.Error == ErrorCode.OffsetOutOfRange && local.LogStartOffset <= from && from <= local.HighWatermark;
-                if (!hasLeftTheDisk && !(local.Error == ErrorCode.CorruptMessage && from < owner.TieredEnd))
+                if (!hasLeftTheDisk && !(local.Error == ErrorCode.CorruptMessage && from < _tier.TieredEnd))
                 {
                     return local;
                 }
             }
             var range = new ReadRange(
                 from,
-                owner.LastStableOffset,
-                owner.HighWatermark,
-                owner.StartOffset,
+                _positions.LastStable,
+                _positions.HighWatermark,
+                _positions.ReadableStart,
                 isolation == IsolationLevel.ReadCommitted,
-                owner.LocalStartOffset,
-                owner.EndOffset
+                _positions.Start,
+                _positions.End
             );
-            RemoteRead read = await owner.Remote.ReadAsync(from, range.Readable, maxBytes, batchBytesMax);
+            RemoteRead read = await _tier.Remote.ReadAsync(from, range.Readable, maxBytes, batchBytesMax);
             if (read.Error == ErrorCode.None && (read.SkipTo ?? FindEndOfEmpty(read.Data, range)) is { } next)
             {
                 read.Data.Dispose();
@@ -287,12 +368,12 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
     private ReadRange RangeOf(OpenLog log, Offset from, IsolationLevel isolation) =>
         new(
             from,
-            owner.LastStableOffset,
-            owner.HighWatermark,
+            _positions.LastStable,
+            _positions.HighWatermark,
             log.ReadableStart,
             isolation == IsolationLevel.ReadCommitted,
             log.StartOffset,
-            owner.EndOffset
+            _positions.End
         );
 
     // Compaction leaves batches without records. librdkafka takes a response that has only those for a record that is too large, and
@@ -333,70 +414,14 @@ internal sealed class LogQueries(LogContext context, PartitionLog owner)
 
     private FetchReply Reply(RecordData data, in ReadRange range, IReadOnlyList<AbortedTransaction> aborted, FetchBacklog backlog)
     {
-        context.Metrics.Read(data.Bytes.Length);
-        owner.Activity?.Read(data.Bytes.Length);
+        _context.Metrics.Read(data.Bytes.Length);
+        _files.Activity.Read(data.Bytes.Length);
         return new FetchReply(ErrorCode.None, null, data, range.HighWatermark, range.Start, Offset.None)
         {
             LastStableOffset = range.Stable,
             Aborted = aborted,
             Backlog = backlog,
         };
-    }
-
-    /// <summary>See <see cref="PartitionLog.FindOffsetAsync"/>.</summary>
-    public OffsetReply FindOffset(long timestampMs, IsolationLevel isolation)
-    {
-        OpenLog log = owner.EnsureOpen();
-        Offset readable = owner.ReadableEnd(isolation);
-        switch (timestampMs)
-        {
-            case OffsetTimestamps.Latest:
-                return new OffsetReply(ErrorCode.None, null, readable, -1, log.Epochs.Latest);
-            case OffsetTimestamps.Earliest:
-                return new OffsetReply(ErrorCode.None, null, log.ReadableStart, -1, log.Epochs.EpochOf(log.ReadableStart));
-            case OffsetTimestamps.LatestTiered or OffsetTimestamps.EarliestPendingUpload:
-                return new OffsetReply(ErrorCode.None, null, Offset.None, -1, LeaderEpoch.Unknown);
-            case OffsetTimestamps.EarliestLocal:
-                return new OffsetReply(ErrorCode.None, null, log.StartOffset, -1, log.Epochs.EpochOf(log.StartOffset));
-            case < OffsetTimestamps.MaxTimestamp:
-                return new OffsetReply(
-                    ErrorCode.UnsupportedVersion,
-                    $"The special timestamp {timestampMs} is not supported.",
-                    Offset.None,
-                    -1,
-                    LeaderEpoch.Unknown
-                );
-        }
-        TimedRecord? found = owner.KeepOpen(() =>
-            timestampMs == OffsetTimestamps.MaxTimestamp
-                ? LogTimeSearch.Newest(owner.EnsureOpen(), readable, owner.Config)
-                : LogTimeSearch.FirstAtOrAfter(owner.EnsureOpen(), timestampMs, readable, owner.Config)
-        );
-        return found is { } record
-            ? new OffsetReply(ErrorCode.None, null, record.Offset, record.TimestampMs, record.Epoch)
-            : new OffsetReply(ErrorCode.None, null, Offset.None, -1, LeaderEpoch.Unknown);
-    }
-
-    public long FindTimestamp(Offset from)
-    {
-        while (from < owner.EndOffset)
-        {
-            using RecordData batch = ReadForReplica(from, maxBytes: 1).Data;
-            using var records = new RecordReader(batch.Bytes.Span);
-            while (!records.Header.IsControl && records.MoveNext(out RecordView record))
-            {
-                if (record.Offset >= from)
-                {
-                    return record.TimestampMs;
-                }
-            }
-            if (records.Problem != BatchProblem.None)
-            {
-                break;
-            }
-            from = records.Header.NextOffset;
-        }
-        return -1;
     }
 
     /// <summary>The fetch offset and a snapshot of the log offsets, which move concurrently.</summary>
