@@ -1,5 +1,4 @@
 using System.Formats.Tar;
-using System.IO.Pipelines;
 using StreamCoord.Backups;
 using StreamCoord.Grains.Encryption;
 using StreamCoord.Grains.Tiering;
@@ -11,6 +10,7 @@ namespace StreamCoord.Grains.Backups;
 /// One attempt to store the backup that is due, read it back, and only then delete the old ones. It can be interrupted anywhere, and the
 /// next attempt continues. Saving the progress must fail once another silo is the controller.
 /// </summary>
+/// <remarks><see cref="RunAsync"/> lists the five steps. They follow it in that order, each with the methods that it calls.</remarks>
 internal sealed class BackupRun(
     BackupSettings settings,
     IBackups backups,
@@ -23,8 +23,6 @@ internal sealed class BackupRun(
     IKeySource? keys = null
 )
 {
-    private static readonly TimeSpan AbortLimit = TimeSpan.FromSeconds(5);
-
     // A target that keeps archives for a time refuses all the newer ones too.
     private const int RefusalsMax = 10;
 
@@ -47,6 +45,8 @@ internal sealed class BackupRun(
 
     private string Series => _progress.Series ?? clusterId;
 
+    private ArchiveUpload Upload => new(_store, () => SaveAsync(_progress), time);
+
     /// <summary>Returns the name of the new archive, or null if only an earlier attempt had to be finished.</summary>
     public async Task<string?> RunAsync(CancellationToken stop)
     {
@@ -55,31 +55,14 @@ internal sealed class BackupRun(
         _progress = _progress with { Undeleted = null };
         try
         {
-            await ChooseSeriesAsync(stop);
-            _incremental =
-                Incremental is not null && (settings.IsIncremental || _progress.Incremental is not null)
-                    ? new(Incremental, _store, Series, () => SaveAsync(_progress)) { Progress = _progress.Incremental ?? new() }
-                    : null;
-            bool isTargetKnown = await ClaimAsync(stop);
-            await NoteVanishedAsync(isTargetKnown, stop);
-            await SettlePendingAsync(isTargetKnown, stop);
-            await (_progress.Deleting is { } decided ? TryDeleteAsync(decided, stop) : Task.CompletedTask);
-            await MakeRoomAsync(stop);
-            string? name = await IsDueAsync() ? await TakeAsync(stop) : null;
-            // From now on, a data directory that does not know the new archive notices that.
-            await (name is null ? Task.CompletedTask : ClaimAsync(stop));
+            bool isTargetKnown = await ClaimTargetAsync(stop);
+            await FinishEarlierAttemptAsync(isTargetKnown, stop);
+            string? taken = await TakeIfDueAsync(stop);
             List<StoredBackup> stored = await ListOwnAsync(stop);
-            if ((name ?? stored.FirstOrDefault()?.Name) is { } newest && newest != _progress.Verified)
-            {
-                await VerifyAsync(newest, stored.Find(backup => backup.Name != newest), stop);
-                await NoteKeysAsync(newest, stored, stop);
-            }
-            // Before the expiry, which only hides a locked backup.
-            await (_incremental?.LockAsync(stored, stop) ?? Task.CompletedTask);
-            await ExpireAsync(stored, hasNewBackup: name is not null, stop);
-            await (tiered?.Pins.MarkMissingAsync(stored.Select(backup => backup.Name).ToHashSet()) ?? Task.CompletedTask);
+            await VerifyNewestAsync(taken, stored, stop);
+            await ApplyRetentionAsync(stored, hasNewBackup: taken is not null, stop);
             await SaveAsync(_progress with { Error = null });
-            return name;
+            return taken;
         }
         catch (Exception failure) when (!stop.IsCancellationRequested)
         {
@@ -89,13 +72,18 @@ internal sealed class BackupRun(
         }
     }
 
-    private Task SaveAsync(BackupProgress next) => save(_incremental is null ? next : next with { Incremental = _incremental.Progress });
-
-    private async Task<bool> IsDueAsync() =>
-        settings.Schedule.FindOverdue(_progress.LastSuccess, time.GetUtcNow()) is not null
-        || (_progress.NeedsOldFolder && !await IsCopyingAsync());
-
-    private async Task<bool> IsCopyingAsync() => tiered is not null && await tiered.IsCopyingAsync();
+    // Step 1. Returns whether the target already had this cluster's claim.
+    private async Task<bool> ClaimTargetAsync(CancellationToken stop)
+    {
+        await ChooseSeriesAsync(stop);
+        if (Incremental is not null && (settings.IsIncremental || _progress.Incremental is not null))
+        {
+            _incremental = new(Incremental, _store, Series, () => SaveAsync(_progress)) { Progress = _progress.Incremental ?? new() };
+        }
+        bool isTargetKnown = await ClaimAsync(stop);
+        await NoteVanishedAsync(isTargetKnown, stop);
+        return isTargetKnown;
+    }
 
     // A restored cluster may be given the original's id, and the archives of an older version have no claim that protects them.
     private async Task ChooseSeriesAsync(CancellationToken stop)
@@ -110,8 +98,6 @@ internal sealed class BackupRun(
         }
     }
 
-    private Task<bool> ClaimAsync(CancellationToken stop) => claim.ConfirmAsync(BackupProgress.ClaimsOf(Series)).WaitAsync(stop);
-
     private async Task NoteVanishedAsync(bool isTargetKnown, CancellationToken stop)
     {
         DateTimeOffset now = time.GetUtcNow();
@@ -120,6 +106,17 @@ internal sealed class BackupRun(
             bool isOver = now - suspect.Since > VanishedReportTime || (await ListOwnAsync(stop)).Exists(each => each.Name == suspect.Name);
             _progress = _progress with { Vanished = isOver ? null : suspect };
         }
+    }
+
+    // Step 2. An earlier attempt may have left an upload, a deletion or a full target.
+    private async Task FinishEarlierAttemptAsync(bool isTargetKnown, CancellationToken stop)
+    {
+        await SettlePendingAsync(isTargetKnown, stop);
+        if (_progress.Deleting is { } decided)
+        {
+            await TryDeleteAsync(decided, stop);
+        }
+        await MakeRoomAsync(stop);
     }
 
     private async Task SettlePendingAsync(bool isTargetKnown, CancellationToken stop)
@@ -135,7 +132,10 @@ internal sealed class BackupRun(
                 _incremental?.NoteCompleted(completed);
             }
             // A target without this cluster's claim may be the directory beneath a missing mount.
-            await (completed is null && isTargetKnown ? TryDeleteAsync(pending, stop) : Task.CompletedTask);
+            if (completed is null && isTargetKnown)
+            {
+                await TryDeleteAsync(pending, stop);
+            }
         }
     }
 
@@ -153,16 +153,117 @@ internal sealed class BackupRun(
         }
     }
 
-    private async Task ExpireAsync(List<StoredBackup> stored, bool hasNewBackup, CancellationToken stop)
+    // Step 3. Returns the name of the new archive, or null.
+    private async Task<string?> TakeIfDueAsync(CancellationToken stop)
     {
-        StoredBackup[] old =
-            _incremental is not null ? await _incremental.ExpireAsync(stored, stop)
-            : settings.Keep == 0 ? []
-            : [.. stored.Skip(settings.Keep)];
-        await (old is [] ? Task.CompletedTask : RequireKeysAsync([stored[0], .. old], stop));
-        await (!hasNewBackup && old is [] ? Task.CompletedTask : DeleteOldAsync(old, stop));
-        string? unswept = _incremental is null ? null : await _incremental.SweepAsync(() => ListOwnAsync(stop), stop);
-        _progress = _progress with { Undeleted = _progress.Undeleted ?? unswept };
+        if (!await IsDueAsync())
+        {
+            return null;
+        }
+        string name = await TakeAsync(stop);
+        // From now on, a data directory that does not know the new archive notices that.
+        await ClaimAsync(stop);
+        return name;
+    }
+
+    private async Task<bool> IsDueAsync() =>
+        settings.Schedule.FindOverdue(_progress.LastSuccess, time.GetUtcNow()) is not null
+        || (_progress.NeedsOldFolder && !await IsCopyingAsync());
+
+    private async Task<bool> IsCopyingAsync() => tiered is not null && await tiered.IsCopyingAsync();
+
+    private async Task<string> TakeAsync(CancellationToken stop)
+    {
+        List<StoredBackup> listed = await ListOwnAsync(stop);
+        long number = _incremental?.NumberAfter(listed) ?? (listed.FirstOrDefault()?.Number ?? 0) + 1;
+        IncrementalUpload? upload = _incremental is { IsOn: true } ? await _incremental.BeginAsync(listed, stop) : null;
+        while (true)
+        {
+            // Each instant gets a new name, because a restore selects by the time in it.
+            var taken = new StoredBackup(Series, number, time.GetUtcNow());
+            bool isCopying = await IsCopyingAsync();
+            await SaveAsync(_progress = _progress with { Pending = taken.Name, NeedsOldFolder = _progress.NeedsOldFolder || isCopying });
+            BackupReply reply = await (tiered?.BeginAsync(taken.Name) ?? backups.BeginAsync());
+            IBackup backup = reply.Backup ?? throw new BackupFailedException(reply.Message!);
+            if (upload is null)
+            {
+                long expectedBytes = Math.Max(backup.ExpectedBytes, listed.FirstOrDefault()?.SizeBytes ?? 0);
+                await Upload.StoreAsync(taken.Name, (output, ended) => WriteAsync(backup, output, ended), expectedBytes, stop);
+                _gap = (backup as Backup)?.Gap;
+            }
+            else if (!await TryStoreManifestAsync(taken.Name, upload, (Backup)backup, stop))
+            {
+                await (tiered?.Pins.ReleaseAsync([taken.Name]) ?? Task.CompletedTask);
+                continue;
+            }
+            _incremental?.NoteCompleted(taken);
+            _progress = _progress with { LastSuccess = time.GetUtcNow(), Pending = null, NeedsOldFolder = isCopying };
+            return taken.Name;
+        }
+
+        static async Task WriteAsync(IBackup backup, Stream output, CancellationToken ended)
+        {
+            await using (backup)
+            {
+                await backup.WriteAsync(output, ended);
+            }
+        }
+    }
+
+    private async Task<bool> TryStoreManifestAsync(string name, IncrementalUpload upload, Backup instant, CancellationToken stop)
+    {
+        BackupManifest? manifest;
+        await using (instant)
+        {
+            manifest = await upload.TryTakeAsync(instant, stop);
+        }
+        if (manifest?.ToBytes() is not { } json)
+        {
+            return false;
+        }
+        await Upload.StoreAsync(name, WriteAsync, json.Length, stop);
+        upload.Complete();
+        _gap = upload.Gap;
+        return true;
+
+        async Task WriteAsync(Stream output, CancellationToken ended)
+        {
+            await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
+            await new BackupFiles(archive, manifest.TakenAt).WriteAsync(BackupManifest.FileName, json, ended);
+        }
+    }
+
+    // Step 4. The newest archive may also be that of an attempt which ended before this step.
+    private async Task VerifyNewestAsync(string? taken, List<StoredBackup> stored, CancellationToken stop)
+    {
+        if ((taken ?? stored.FirstOrDefault()?.Name) is { } newest && newest != _progress.Verified)
+        {
+            await VerifyAsync(newest, stored.Find(backup => backup.Name != newest), stop);
+            await NoteKeysAsync(newest, stored, stop);
+        }
+    }
+
+    // An archive that cannot be read may be intact. It stays, and the schedule continues, but nothing is deleted.
+    private async Task VerifyAsync(string name, StoredBackup? previous, CancellationToken stop)
+    {
+        string? problem;
+        try
+        {
+            // The leaders have read the objects back.
+            problem = await new BackupReader(_store, name) { WantsTopic = _ => false }.FindProblemAsync(stop);
+        }
+        catch (IOException failure)
+        {
+            throw new BackupFailedException($"{name} could not be read back, so no older backup was deleted. {failure.Message}");
+        }
+        if (problem is not null)
+        {
+            _progress = _progress with { LastSuccess = previous?.TakenAt, Pending = name };
+            _incremental?.NoteDamaged(_progress.Verified);
+            string outcome = await TryDeleteAsync(name, stop) ? "has been deleted" : "could not be deleted";
+            throw new BackupFailedException($"{name} was damaged when it was read back, and {outcome}. Check the target. {problem}");
+        }
+        _progress = _progress with { Verified = name };
     }
 
     // An archive's header cannot be read once it has moved to an archive class. The first round also notes the archives from before.
@@ -189,6 +290,39 @@ internal sealed class BackupRun(
             }
         }
         _progress = noted;
+    }
+
+    // Step 5.
+    private async Task ApplyRetentionAsync(List<StoredBackup> stored, bool hasNewBackup, CancellationToken stop)
+    {
+        if (_incremental is not null)
+        {
+            // Before the expiry, which only hides a locked backup.
+            await _incremental.LockAsync(stored, stop);
+        }
+        await ExpireAsync(stored, hasNewBackup, stop);
+        if (tiered is not null)
+        {
+            await tiered.Pins.MarkMissingAsync(stored.Select(backup => backup.Name).ToHashSet());
+        }
+    }
+
+    private async Task ExpireAsync(List<StoredBackup> stored, bool hasNewBackup, CancellationToken stop)
+    {
+        StoredBackup[] old =
+            _incremental is not null ? await _incremental.ExpireAsync(stored, stop)
+            : settings.Keep == 0 ? []
+            : [.. stored.Skip(settings.Keep)];
+        if (old.Length > 0)
+        {
+            await RequireKeysAsync([stored[0], .. old], stop);
+        }
+        if (hasNewBackup || old.Length > 0)
+        {
+            await DeleteOldAsync(old, stop);
+        }
+        string? unswept = _incremental is null ? null : await _incremental.SweepAsync(() => ListOwnAsync(stop), stop);
+        _progress = _progress with { Undeleted = _progress.Undeleted ?? unswept };
     }
 
     // With a wrong key file, the old archives may be the only ones that the right file opens.
@@ -239,130 +373,9 @@ internal sealed class BackupRun(
         return true;
     }
 
-    private async Task<string> TakeAsync(CancellationToken stop)
-    {
-        List<StoredBackup> listed = await ListOwnAsync(stop);
-        long number = _incremental?.NumberAfter(listed) ?? (listed.FirstOrDefault()?.Number ?? 0) + 1;
-        IncrementalUpload? upload = _incremental is { IsOn: true } ? await _incremental.BeginAsync(listed, stop) : null;
-        while (true)
-        {
-            // Each instant gets a new name, because a restore selects by the time in it.
-            var taken = new StoredBackup(Series, number, time.GetUtcNow());
-            bool isCopying = await IsCopyingAsync();
-            await SaveAsync(_progress = _progress with { Pending = taken.Name, NeedsOldFolder = _progress.NeedsOldFolder || isCopying });
-            BackupReply reply = await (tiered?.BeginAsync(taken.Name) ?? backups.BeginAsync());
-            IBackup backup = reply.Backup ?? throw new BackupFailedException(reply.Message!);
-            if (upload is null)
-            {
-                long expectedBytes = Math.Max(backup.ExpectedBytes, listed.FirstOrDefault()?.SizeBytes ?? 0);
-                await StoreAsync(taken.Name, (output, ended) => WriteAsync(backup, output, ended), expectedBytes, stop);
-                _gap = (backup as Backup)?.Gap;
-            }
-            else if (!await TryStoreManifestAsync(taken.Name, upload, (Backup)backup, stop))
-            {
-                await (tiered?.Pins.ReleaseAsync([taken.Name]) ?? Task.CompletedTask);
-                continue;
-            }
-            _incremental?.NoteCompleted(taken);
-            _progress = _progress with { LastSuccess = time.GetUtcNow(), Pending = null, NeedsOldFolder = isCopying };
-            return taken.Name;
-        }
+    private Task SaveAsync(BackupProgress next) => save(_incremental is null ? next : next with { Incremental = _incremental.Progress });
 
-        static async Task WriteAsync(IBackup backup, Stream output, CancellationToken ended)
-        {
-            await using (backup)
-            {
-                await backup.WriteAsync(output, ended);
-            }
-        }
-    }
-
-    private async Task<bool> TryStoreManifestAsync(string name, IncrementalUpload upload, Backup instant, CancellationToken stop)
-    {
-        BackupManifest? manifest;
-        await using (instant)
-        {
-            manifest = await upload.TryTakeAsync(instant, stop);
-        }
-        if (manifest?.ToBytes() is not { } json)
-        {
-            return false;
-        }
-        await StoreAsync(name, WriteAsync, json.Length, stop);
-        upload.Complete();
-        _gap = upload.Gap;
-        return true;
-
-        async Task WriteAsync(Stream output, CancellationToken ended)
-        {
-            await using var archive = new TarWriter(output, TarEntryFormat.Pax, leaveOpen: true);
-            await new BackupFiles(archive, manifest.TakenAt).WriteAsync(BackupManifest.FileName, json, ended);
-        }
-    }
-
-    private async Task StoreAsync(string name, Func<Stream, CancellationToken, Task> write, long expectedBytes, CancellationToken stop)
-    {
-        var pipe = new Pipe();
-        using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Task producing = ProduceAsync(write, pipe.Writer, ended.Token);
-        try
-        {
-            await _store.WriteAsync(name, pipe.Reader.AsStream(), expectedBytes, stop);
-        }
-        catch
-        {
-            // If this fails too, the next attempt repeats it.
-            using var limit = new CancellationTokenSource(AbortLimit, time);
-            await _store.AbortAsync(name, limit.Token).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-            throw;
-        }
-        finally
-        {
-            await ended.CancelAsync();
-            // Releases a writer that is waiting for room.
-            await pipe.Reader.CompleteAsync();
-            await producing;
-        }
-    }
-
-    // An archive that cannot be read may be intact. It stays, and the schedule continues, but nothing is deleted.
-    private async Task VerifyAsync(string name, StoredBackup? previous, CancellationToken stop)
-    {
-        string? problem;
-        try
-        {
-            // The leaders have read the objects back.
-            problem = await new BackupReader(_store, name) { WantsTopic = _ => false }.FindProblemAsync(stop);
-        }
-        catch (IOException failure)
-        {
-            throw new BackupFailedException($"{name} could not be read back, so no older backup was deleted. {failure.Message}");
-        }
-        if (problem is not null)
-        {
-            _progress = _progress with { LastSuccess = previous?.TakenAt, Pending = name };
-            _incremental?.NoteDamaged(_progress.Verified);
-            string outcome = await TryDeleteAsync(name, stop) ? "has been deleted" : "could not be deleted";
-            throw new BackupFailedException($"{name} was damaged when it was read back, and {outcome}. Check the target. {problem}");
-        }
-        _progress = _progress with { Verified = name };
-    }
-
-    // Passes failures to the reader.
-    private async Task ProduceAsync(Func<Stream, CancellationToken, Task> write, PipeWriter writer, CancellationToken stop)
-    {
-        try
-        {
-            await write(writer.AsStream(leaveOpen: true), stop);
-            // Only the current controller may complete an archive.
-            await SaveAsync(_progress);
-            await writer.CompleteAsync();
-        }
-        catch (Exception failure)
-        {
-            await writer.CompleteAsync(failure);
-        }
-    }
+    private Task<bool> ClaimAsync(CancellationToken stop) => claim.ConfirmAsync(BackupProgress.ClaimsOf(Series)).WaitAsync(stop);
 
     private async Task<List<StoredBackup>> ListOwnAsync(CancellationToken stop) =>
         [.. (await _store.ListAsync(stop)).Where(backup => backup.ClusterId == Series).OrderByDescending(backup => backup.Number)];
