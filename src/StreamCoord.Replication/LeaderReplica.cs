@@ -18,7 +18,7 @@ public sealed class LeaderReplica
     private readonly IReplicaLog _log;
 
     // The progress of every other node that is assigned or may be in sync. Like all state here, guarded by the owner's lock
-    // (PartitionReplica._gate).
+    // (ReplicaState.Gate).
     private readonly Dictionary<NodeId, PeerProgress> _peers = [];
 
     private readonly ReplyCount _replies;

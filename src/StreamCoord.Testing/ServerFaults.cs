@@ -38,15 +38,15 @@ public sealed class ServerFaults
 
     /// <summary>Makes the partition answer NOT_LEADER_OR_FOLLOWER until <see cref="ElectLeaderAsync"/>.</summary>
     /// <exception cref="ArgumentException">The partition does not exist.</exception>
-    public async Task LoseLeaderAsync(string topic, int partition) => await (await FindAsync(topic, partition)).SuspendAsync();
+    public async Task LoseLeaderAsync(string topic, int partition) => await (await FindAsync(topic, partition)).Leadership.SuspendAsync();
 
     /// <summary>Makes the server lead the partition in a new leader epoch.</summary>
     /// <exception cref="ArgumentException">The partition does not exist.</exception>
     public async Task ElectLeaderAsync(string topic, int partition)
     {
         PartitionReplica replica = await FindAsync(topic, partition);
-        await replica.ResumeAsync();
-        await replica.LeadAsync(isNewTerm: false);
+        await replica.Leadership.ResumeAsync();
+        await replica.Leadership.LeadAsync(isNewTerm: false);
     }
 
     /// <summary>Expires a ZooKeeper session. Its ephemeral znodes are deleted when this returns.</summary>

@@ -56,7 +56,7 @@ public sealed partial class SourceTextTests
     [Fact]
     public void Records_AreRemovedInOnePlace() =>
         Assert.Equal(
-            ["Impairment", "LeaderTerm", "PartitionReplica", "RecordRemoval", "TierRetention", "TierWriter"],
+            ["Impairment", "IncomingPushes", "LeaderTerm", "RecordRemoval", "ReplicaLeadership", "TierRetention", "TierWriter"],
             FindFilesWith(RecordRemoval())
         );
 
@@ -89,7 +89,7 @@ public sealed partial class SourceTextTests
     [GeneratedRegex(@"\bOrleansException\b(?!\()|DbException or TimeoutException|TimeoutException or DbException")]
     private static partial Regex OutageList();
 
-    [GeneratedRegex(@"(Maintenance|Replication|[tT]erm|replica)\.(DeleteRecordsAsync|RaiseStartOffsetAsync|TruncateAsync)\(")]
+    [GeneratedRegex(@"(Maintenance|Replication|Leadership|[tT]erm)\.(DeleteRecordsAsync|RaiseStartOffsetAsync|TruncateAsync)\(")]
     private static partial Regex RecordRemoval();
 
     [GeneratedRegex(@"\bpartial (class|struct|record)\b")]

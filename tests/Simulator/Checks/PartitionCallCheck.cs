@@ -16,7 +16,7 @@ internal static class PartitionCallCheck
             return await call.Request.Invoke();
         }
         PartitionCheck check = silo.Cluster.Find(PartitionOf(call.Target));
-        if (request is FetchRequest && check.ReplicaOn(silo.Machine) is { IsLeading: true } leader && leader.CheckRead() is null)
+        if (request is FetchRequest && check.ReplicaOn(silo.Machine) is { IsLeading: true } leader && leader.Admission.CheckRead() is null)
         {
             check.Serves(leader);
         }

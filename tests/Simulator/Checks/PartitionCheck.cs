@@ -273,7 +273,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
             MajorityCommitCount += term.InSyncPeers.Any(peer => peer.AcknowledgedOffset < term.HighWatermark) ? 1 : 0;
             _committed = new CommitMark(term.HighWatermark, leader.Log.EpochBefore(term.HighWatermark));
         }
-        if (term.HighWatermark != Offset.None && leader.CheckRead() is null)
+        if (term.HighWatermark != Offset.None && leader.Admission.CheckRead() is null)
         {
             CheckLease(leader);
         }
@@ -309,7 +309,7 @@ internal sealed class PartitionCheck(Cluster cluster, string name, LeadershipRow
         if (
             log.HighWatermark > Offset.Max(CommittedEnd, log.LocalStartOffset)
             || log.LocalStartOffset > DispensableTo
-            || replica.IsContesting
+            || replica.Leadership.IsContesting
         )
         {
             Require(false, $"The log of {machine} has the range {log.LocalStartOffset} to {log.HighWatermark}, or contests its leader.");

@@ -93,7 +93,7 @@ internal sealed class TopicClients(Cluster cluster)
         if (
             !AreVarying
             || silo.Replicas.TryFind(partition.TopicId, partition.Partition) is not { } leader
-            || leader.CheckRead() is not null
+            || leader.Admission.CheckRead() is not null
         )
         {
             return;

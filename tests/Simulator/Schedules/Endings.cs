@@ -180,7 +180,7 @@ internal sealed class Endings(Schedule schedule)
         // If a majority went on without the first follower, its log can look like an older copy (ADR 0046).
         await schedule.AwaitWritesAsync([partition], FailOverMsMax, _ =>
             partition.ReplicaOn(followers[0])?.Log.EndOffset < partition.ReplicaOn(followers[1])?.Committed.Offset
-            && followers.Any(follower => partition.ReplicaOn(follower)?.FindAwaited().Contains(leader.Node) == true)
+            && followers.Any(follower => partition.ReplicaOn(follower)?.Leadership.FindAwaited().Contains(leader.Node) == true)
         );
     }
 

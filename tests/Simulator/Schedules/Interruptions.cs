@@ -34,7 +34,7 @@ internal sealed class Interruptions(Schedule schedule)
         _cluster.RefusesClaims = false;
         successor.Start();
         await _world.UntilAsync(() =>
-            _cluster.Machines.Any(machine => partition.ReplicaOn(machine) is { } replica && replica.CheckRead() is null)
+            _cluster.Machines.Any(machine => partition.ReplicaOn(machine) is { } replica && replica.Admission.CheckRead() is null)
                 ? null
                 : $"{partition} cannot be read."
         );

@@ -160,7 +160,7 @@ internal sealed class Schedule : ISchedule
         (partition != Cluster.Tree && partition.Row.Replicas.Count(node => node != absent.Node) < Cluster.InSyncMin)
         || (partition == Cluster.Tree && Cluster.Setup.NodeCount < 3)
         || !partition.CanDoWithout(absent.Node)
-        || Cluster.Machines.Any(machine => partition.ReplicaOn(machine)?.FindAwaited().Contains(absent.Node) == true);
+        || Cluster.Machines.Any(machine => partition.ReplicaOn(machine)?.Leadership.FindAwaited().Contains(absent.Node) == true);
 
     private bool IsWhole(PartitionCheck partition) =>
         !partition.Row.Assignment.IsMoving

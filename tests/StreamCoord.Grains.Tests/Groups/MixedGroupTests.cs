@@ -68,7 +68,7 @@ public sealed class MixedGroupTests : IAsyncDisposable
         IEnumerable<PartitionReplica> replicas = _silo!.Services.GetRequiredService<ReplicaRegistry>().All;
         foreach (PartitionReplica offsets in replicas.Where(each => each.IsInternal && each.TopicId != TreePartition.TopicId))
         {
-            await offsets.LeadAsync(isNewTerm: true, above: new(UncleanEpochs.Step - 1));
+            await offsets.Leadership.LeadAsync(isNewTerm: true, above: new(UncleanEpochs.Step - 1));
         }
         await _silo.RestartAsync();
 

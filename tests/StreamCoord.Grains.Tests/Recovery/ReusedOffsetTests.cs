@@ -191,7 +191,7 @@ public sealed class ReusedOffsetTests : IAsyncLifetime
     private async Task ReplaceAsync()
     {
         PartitionReplica replica = await FindReplicaAsync();
-        await replica.TruncateAsync(new Offset(2), replica.Log.Epoch);
+        await replica.Leadership.TruncateAsync(new Offset(2), replica.Log.Epoch);
         await AppendAsync(3);
     }
 

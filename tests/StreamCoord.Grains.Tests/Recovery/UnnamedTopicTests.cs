@@ -31,7 +31,7 @@ public sealed class UnnamedTopicTests
         Offset kept = tree.Log.EndOffset;
         TopicId late = await FillAsync(silo, "late");
 
-        await tree.TruncateAsync(kept, tree.Log.Epoch);
+        await tree.Leadership.TruncateAsync(kept, tree.Log.Epoch);
         await silo.RestartAsync();
 
         await Poll.UntilAsync(() => !log.All.IsEmpty);

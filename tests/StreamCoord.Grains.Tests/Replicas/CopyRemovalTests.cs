@@ -76,7 +76,7 @@ public sealed class CopyRemovalTests : IAsyncLifetime
 
         Assert.Null(await PushAsync());
         Assert.Null(await _silo.FindAsync(Before.TopicId, 0));
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => replica.LeadAsync(isNewTerm: false));
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => replica.Leadership.LeadAsync(isNewTerm: false));
         await replica.Log.Maintenance.MaintainAsync();
         Assert.False(await _logs.ExistsAsync(Before.TopicId, 0));
     }

@@ -31,7 +31,7 @@ public sealed class DeposedLeaderTests
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
         PartitionReplica leader = trio.Nodes[0].Replica;
         var former = new MirroredLog(new("t", 0), await leader.EnsureTermAsync());
-        await leader.LeadAsync(isNewTerm: true);
+        await leader.Leadership.LeadAsync(isNewTerm: true);
         Assert.Null((await trio.Nodes[0].AppendAsync("a")).Message);
 
         await Assert.ThrowsAsync<MirrorException>(() => former.SkipToAsync(new Offset(100), nowMs: 0));

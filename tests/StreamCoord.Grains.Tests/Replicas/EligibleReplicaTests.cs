@@ -18,7 +18,7 @@ public sealed class EligibleReplicaTests
         Assert.Equal(ErrorCode.None, (await last.AppendAsync("by two")).Error);
         await StopAsync(trio, second, alive: [last]);
         Assert.Equal([second.Id], last.Replica.InSync.Eligible);
-        Assert.Equal(ErrorCode.NotEnoughReplicas, last.Replica.CheckAppend(StreamCoord.Partitions.RequiredAcks.All)?.Error);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, last.Replica.Admission.CheckAppend(StreamCoord.Partitions.RequiredAcks.All)?.Error);
 
         trio.SetAlive(second, first);
         trio.Heal();
@@ -27,10 +27,10 @@ public sealed class EligibleReplicaTests
         trio.Advance(ReplicaTrio.LeaseMs + 100);
         await SeeTableAsync(trio, second, first);
 
-        Assert.False(first.Replica.IsTakeOverDue());
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => first.Replica.LeadAsync(isNewTerm: false));
-        Assert.True(second.Replica.IsTakeOverDue());
-        Task leading = second.Replica.LeadAsync(isNewTerm: false);
+        Assert.False(first.Replica.Leadership.IsTakeOverDue());
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => first.Replica.Leadership.LeadAsync(isNewTerm: false));
+        Assert.True(second.Replica.Leadership.IsTakeOverDue());
+        Task leading = second.Replica.Leadership.LeadAsync(isNewTerm: false);
         await trio.UntilAsync(() => leading.IsCompleted, tick: true);
         await leading;
         await trio.UntilAsync(() => second.Replica.InSync.Members.Count == 2, tick: true);
@@ -48,13 +48,13 @@ public sealed class EligibleReplicaTests
         await StopAsync(trio, first, alive: [last, second]);
         await StopAsync(trio, second, alive: [last]);
         await ConfirmAsync(last);
-        Assert.Null(last.Replica.CheckRead());
+        Assert.Null(last.Replica.Admission.CheckRead());
 
         trio.Advance(ReplicaTrio.LeaseMs);
 
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, last.Replica.CheckRead()?.Error);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, last.Replica.Admission.CheckRead()?.Error);
         await ConfirmAsync(last);
-        Assert.Null(last.Replica.CheckRead());
+        Assert.Null(last.Replica.Admission.CheckRead());
     }
 
     [Fact]
@@ -68,12 +68,12 @@ public sealed class EligibleReplicaTests
         trio.SetAlive(second);
         trio.Advance(ReplicaTrio.LeaseMs + 100);
         ((LostClaims)second.Table).AreLost = true;
-        await Assert.ThrowsAsync<IOException>(() => second.Replica.LeadAsync(isNewTerm: false));
+        await Assert.ThrowsAsync<IOException>(() => second.Replica.Leadership.LeadAsync(isNewTerm: false));
 
         trio.SetAlive(last, second);
         trio.Heal();
-        Assert.True(second.Replica.IsTakeOverDue());
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => second.Replica.LeadAsync(isNewTerm: false));
+        Assert.True(second.Replica.Leadership.IsTakeOverDue());
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => second.Replica.Leadership.LeadAsync(isNewTerm: false));
         await trio.UntilAsync(() => last.Replica.InSync.Members.Contains(second.Id), tick: true);
 
         Assert.Equal(ErrorCode.None, (await last.AppendAsync("by two again")).Error);
@@ -90,7 +90,7 @@ public sealed class EligibleReplicaTests
 
         // Nothing advances the trio's clock, so a wait would not end.
         (LeaderEpoch epoch, _) = await last
-            .Replica.LeadAsync(isNewTerm: true)
+            .Replica.Leadership.LeadAsync(isNewTerm: true)
             .WaitAsync(RealTime.Limit(seconds: 30), TestContext.Current.CancellationToken);
 
         Assert.True(epoch > before);
@@ -110,9 +110,9 @@ public sealed class EligibleReplicaTests
         trio.Advance(ReplicaTrio.LeaseMs + 100);
         await SeeTableAsync(trio, inSync, eligible);
 
-        Assert.False(eligible.Replica.IsTakeOverDue());
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => eligible.Replica.LeadAsync(isNewTerm: false));
-        Assert.True(inSync.Replica.IsTakeOverDue());
+        Assert.False(eligible.Replica.Leadership.IsTakeOverDue());
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => eligible.Replica.Leadership.LeadAsync(isNewTerm: false));
+        Assert.True(inSync.Replica.Leadership.IsTakeOverDue());
     }
 
     // The others see that it is gone, and the leader removes it from the in-sync set.

@@ -49,10 +49,10 @@ public sealed class FlippedReplicaTests
         Assert.Equal(end, leader.Replica.Log.HighWatermark);
         if (leader.Replica.Impairment.IsMoveDue())
         {
-            Task<(NodeId, LeaderEpoch)?> resigning = leader.Replica.ResignAsync(TimeSpan.FromMinutes(10));
+            Task<(NodeId, LeaderEpoch)?> resigning = leader.Replica.Leadership.ResignAsync(TimeSpan.FromMinutes(10));
             await trio.UntilAsync(() => resigning.IsCompleted, tick: true);
             (NodeId successor, LeaderEpoch epoch) = (await resigning)!.Value;
-            trio.Nodes[successor.Value - 1].Replica.Released(epoch);
+            trio.Nodes[successor.Value - 1].Replica.Leadership.Released(epoch);
             leader = await trio.ElectAsync();
         }
         await trio.UntilAsync(() => disks.All(disk => Read(disk).SequenceEqual(whole)), tick: true);

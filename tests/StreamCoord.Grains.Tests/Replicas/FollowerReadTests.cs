@@ -101,18 +101,18 @@ public sealed class FollowerReadTests(ITestOutputHelper output)
         trio.SetAlive([.. trio.Nodes]);
         for (
             int round = 1;
-            trio.Nodes.All(node => node.Replica.CheckRead() is not null)
+            trio.Nodes.All(node => node.Replica.Admission.CheckRead() is not null)
                 || trio.Nodes.Any(node => node.Replica.Log.HighWatermark != trio.Nodes[0].Replica.Log.EndOffset);
             round++
         )
         {
             await trio.LiveAsync(100);
-            if (round % 20 == 0 && trio.Nodes.FirstOrDefault(node => node.Replica.CheckRead() is null) is { } leader)
+            if (round % 20 == 0 && trio.Nodes.FirstOrDefault(node => node.Replica.Admission.CheckRead() is null) is { } leader)
             {
                 // A follower keeps records beyond the leader's log end offset until the leader writes at those offsets.
                 _ = leader.AppendAsync("last");
             }
-            foreach (TrioNode due in trio.Nodes.Where(node => node.Replica.IsTakeOverDue()))
+            foreach (TrioNode due in trio.Nodes.Where(node => node.Replica.Leadership.IsTakeOverDue()))
             {
                 await TryLeadAsync(due);
             }
@@ -140,7 +140,7 @@ public sealed class FollowerReadTests(ITestOutputHelper output)
     {
         try
         {
-            await node.Replica.LeadAsync(isNewTerm: false);
+            await node.Replica.Leadership.LeadAsync(isNewTerm: false);
         }
         catch (LeadershipRefusedException)
         {

@@ -29,8 +29,8 @@ public sealed class IdleReplicaTests : IAsyncLifetime
         _trio.Advance(60_000);
 
         Assert.Equal(before, _trio.Nodes.Select(node => (node.TickCount, node.PushCount)));
-        Assert.Null(Leader.Replica.CheckRead());
-        Assert.False(Follower.Replica.HasSilentLeader);
+        Assert.Null(Leader.Replica.Admission.CheckRead());
+        Assert.False(Follower.Replica.Leadership.HasSilentLeader);
         Assert.All(_trio.Nodes, node => Assert.Equal(new Offset(1), node.Replica.Log.HighWatermark));
     }
 
@@ -41,7 +41,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
 
         Assert.Equal(ErrorCode.None, (await Leader.AppendAsync("second")).Error);
 
-        Assert.Null(Leader.Replica.CheckRead());
+        Assert.Null(Leader.Replica.Admission.CheckRead());
         await _trio.BecomeIdleAsync();
         Assert.All(_trio.Nodes, node => Assert.Equal(new Offset(2), node.Replica.Log.HighWatermark));
     }
@@ -63,8 +63,11 @@ public sealed class IdleReplicaTests : IAsyncLifetime
 
         _trio.Advance(ReplicaTrio.LeaseMs);
 
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, Leader.Replica.CheckRead()?.Error);
-        await _trio.UntilAsync(() => !Leader.Replica.InSync.Contains(Follower.Id) && Leader.Replica.CheckRead() is null, tick: true);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, Leader.Replica.Admission.CheckRead()?.Error);
+        await _trio.UntilAsync(
+            () => !Leader.Replica.InSync.Contains(Follower.Id) && Leader.Replica.Admission.CheckRead() is null,
+            tick: true
+        );
     }
 
     [Fact]
@@ -93,7 +96,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
 
         // The last push may still be failing, which causes a tick. Without idleness, there would be 600.
         Assert.InRange(Leader.TickCount + Leader.PushCount - before, 0, 10);
-        Assert.Null(Leader.Replica.CheckRead());
+        Assert.Null(Leader.Replica.Admission.CheckRead());
         _trio.Heal();
         _trio.SetAlive([.. _trio.Nodes]);
         await _trio.UntilAsync(() => Leader.Replica.InSync.Contains(Follower.Id), tick: true);
@@ -120,13 +123,13 @@ public sealed class IdleReplicaTests : IAsyncLifetime
         Follower.Membership.Set([Follower.Id, _trio.Nodes[2].Id]);
         int ticks = Follower.TickCount;
 
-        for (int passedMs = 0; passedMs <= ReplicaTrio.LeaseMs && !Follower.Replica.IsTakeOverDue(); passedMs += 100)
+        for (int passedMs = 0; passedMs <= ReplicaTrio.LeaseMs && !Follower.Replica.Leadership.IsTakeOverDue(); passedMs += 100)
         {
             _trio.Advance(100);
         }
 
-        Assert.True(Follower.Replica.IsTakeOverDue() && Follower.TickCount > ticks);
-        Assert.NotNull(Leader.Replica.CheckRead());
+        Assert.True(Follower.Replica.Leadership.IsTakeOverDue() && Follower.TickCount > ticks);
+        Assert.NotNull(Leader.Replica.Admission.CheckRead());
     }
 
     [Fact]
@@ -136,7 +139,7 @@ public sealed class IdleReplicaTests : IAsyncLifetime
 
         _trio.Advance(ReplicaTrio.LeaseMs);
 
-        Assert.NotNull(Leader.Replica.CheckRead());
+        Assert.NotNull(Leader.Replica.Admission.CheckRead());
     }
 
     [Fact]

@@ -87,9 +87,9 @@ public sealed class ImpairmentTests
         Assert.True(leader.Replica.Impairment.IsMoveDue());
 
         leader.Disk.CapacityBytes = long.MaxValue;
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => leader.Replica.LeadAsync(isNewTerm: false));
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => leader.Replica.Leadership.LeadAsync(isNewTerm: false));
         await trio.LiveAsync(5_000);
-        await leader.Replica.LeadAsync(isNewTerm: false);
+        await leader.Replica.Leadership.LeadAsync(isNewTerm: false);
         Task<AppendReply> after = leader.AppendAsync("after");
         await trio.UntilAsync(() => after.IsCompleted, tick: true);
         Assert.Equal(ErrorCode.None, (await after).Error);

@@ -32,13 +32,13 @@ public sealed class MajorityReplicaTests
         last.Membership.Set([last.Id]);
         trio.Advance(ReplicaTrio.LeaseMs + 100);
 
-        Assert.False(last.Replica.IsTakeOverDue());
-        Assert.Equal([trio.Nodes[0].Id.Node, trio.Nodes[2].Id.Node], last.Replica.FindAwaited());
+        Assert.False(last.Replica.Leadership.IsTakeOverDue());
+        Assert.Equal([trio.Nodes[0].Id.Node, trio.Nodes[2].Id.Node], last.Replica.Leadership.FindAwaited());
 
         var election = new UncleanElection(last.Context, Microsoft.Extensions.Logging.Abstractions.NullLogger<UncleanElection>.Instance);
         Assert.Equal(ErrorCode.None, (await election.ElectAsync(last.Replica.TopicId, 0, acceptLoss: true)).Error);
         last.Replica.See(last.Rows.Find(last.Replica.TopicId, 0)!);
-        await last.Replica.LeadAsync(isNewTerm: false);
+        await last.Replica.Leadership.LeadAsync(isNewTerm: false);
 
         Assert.True(last.Replica.IsLeading);
     }

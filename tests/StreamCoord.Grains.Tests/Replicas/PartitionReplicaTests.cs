@@ -44,10 +44,10 @@ public sealed class PartitionReplicaTests
         Task<AppendReply> lost = leader.AppendAsync("a");
         trio.Advance(ReplicaTrio.LeaseMs + 200);
 
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, leader.Replica.CheckRead()?.Error);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, leader.Replica.Admission.CheckRead()?.Error);
         Assert.False(lost.IsCompleted);
         trio.Heal();
-        await trio.UntilAsync(() => lost.IsCompleted && leader.Replica.CheckRead() is null, tick: true);
+        await trio.UntilAsync(() => lost.IsCompleted && leader.Replica.Admission.CheckRead() is null, tick: true);
         Assert.Equal(ErrorCode.None, (await lost).Error);
     }
 
@@ -56,14 +56,14 @@ public sealed class PartitionReplicaTests
     {
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
         TrioNode leader = trio.Nodes[0];
-        await trio.UntilAsync(() => leader.Replica.KeepsLease(1_000), tick: true);
+        await trio.UntilAsync(() => leader.Replica.Admission.KeepsLease(1_000), tick: true);
         trio.Cut(leader, trio.Nodes[1]);
         trio.Cut(leader, trio.Nodes[2]);
 
         trio.Advance(ReplicaTrio.LeaseMs - 1_000);
 
-        Assert.Null(leader.Replica.CheckRead());
-        Assert.False(leader.Replica.KeepsLease(1_000));
+        Assert.Null(leader.Replica.Admission.CheckRead());
+        Assert.False(leader.Replica.Admission.KeepsLease(1_000));
     }
 
     [Theory]
@@ -79,9 +79,9 @@ public sealed class PartitionReplicaTests
 
         Task changing = change switch
         {
-            "handover" => leader.ResignAsync(TimeSpan.FromSeconds(1)),
+            "handover" => leader.Leadership.ResignAsync(TimeSpan.FromSeconds(1)),
             "removal" => leader.RemoveAsync(),
-            _ => leader.ResumeAsync(),
+            _ => leader.Leadership.ResumeAsync(),
         };
         await trio.UntilAsync(() => changing.IsCompleted, tick: true);
         await changing;
@@ -99,11 +99,11 @@ public sealed class PartitionReplicaTests
         next.Membership.IsSettled = false;
         trio.Advance(ReplicaTrio.LeaseMs + 100);
 
-        Assert.False(next.Replica.IsTakeOverDue());
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => next.Replica.LeadAsync(isNewTerm: false));
+        Assert.False(next.Replica.Leadership.IsTakeOverDue());
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => next.Replica.Leadership.LeadAsync(isNewTerm: false));
         next.Membership.IsSettled = true;
-        Assert.True(next.Replica.IsTakeOverDue());
-        await next.Replica.LeadAsync(isNewTerm: false);
+        Assert.True(next.Replica.Leadership.IsTakeOverDue());
+        await next.Replica.Leadership.LeadAsync(isNewTerm: false);
     }
 
     [Fact]
@@ -116,8 +116,8 @@ public sealed class PartitionReplicaTests
         next.Membership.Set([new ReplicaId(old.Id.Node, new Incarnation(Guid.NewGuid())), next.Id, third.Id]);
         trio.Advance(ReplicaTrio.LeaseMs + 100);
 
-        Assert.True(next.Replica.IsTakeOverDue());
-        await next.Replica.LeadAsync(isNewTerm: false);
+        Assert.True(next.Replica.Leadership.IsTakeOverDue());
+        await next.Replica.Leadership.LeadAsync(isNewTerm: false);
         Assert.True(next.Replica.IsLeading);
     }
 
@@ -130,7 +130,7 @@ public sealed class PartitionReplicaTests
         next.Membership.Set([next.Id, trio.Nodes[2].Id]);
         trio.Advance(ReplicaTrio.LeaseMs + 100);
         ((LostClaims)next.Table).AreLost = true;
-        await Assert.ThrowsAsync<IOException>(() => next.Replica.LeadAsync(isNewTerm: false));
+        await Assert.ThrowsAsync<IOException>(() => next.Replica.Leadership.LeadAsync(isNewTerm: false));
 
         trio.Heal();
         trio.SetAlive([.. trio.Nodes]);
@@ -153,7 +153,7 @@ public sealed class PartitionReplicaTests
         next.Membership.Set([next.Id, trio.Nodes[2].Id]);
         trio.Advance(ReplicaTrio.LeaseMs + 100);
 
-        Assert.Equal(damaged.Next(), (await next.Replica.LeadAsync(isNewTerm: false)).Epoch);
+        Assert.Equal(damaged.Next(), (await next.Replica.Leadership.LeadAsync(isNewTerm: false)).Epoch);
     }
 
     [Fact]
@@ -168,22 +168,22 @@ public sealed class PartitionReplicaTests
         next.Membership.Set([next.Id, third.Id]);
         third.Membership.Set([next.Id, third.Id]);
 
-        Assert.False(next.Replica.IsTakeOverDue());
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => next.Replica.LeadAsync(isNewTerm: false));
+        Assert.False(next.Replica.Leadership.IsTakeOverDue());
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => next.Replica.Leadership.LeadAsync(isNewTerm: false));
         trio.Advance(ReplicaTrio.LeaseMs + 100);
-        Assert.True(next.Replica.IsTakeOverDue());
-        Assert.False(third.Replica.IsTakeOverDue());
-        await next.Replica.LeadAsync(isNewTerm: false);
-        await trio.UntilAsync(() => next.Replica.CheckRead() is null, tick: true);
+        Assert.True(next.Replica.Leadership.IsTakeOverDue());
+        Assert.False(third.Replica.Leadership.IsTakeOverDue());
+        await next.Replica.Leadership.LeadAsync(isNewTerm: false);
+        await trio.UntilAsync(() => next.Replica.Admission.CheckRead() is null, tick: true);
 
         Assert.False(lost.IsCompleted);
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, old.Replica.CheckRead()?.Error);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, old.Replica.Admission.CheckRead()?.Error);
         Assert.Equal(new Offset(1), (await next.AppendAsync("new")).BaseOffset);
         trio.Heal();
         trio.SetAlive(old, next, third);
         await trio.UntilAsync(() => !old.Replica.IsLeading && old.Replica.Log.HighWatermark == new Offset(2), tick: true);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await lost).Error);
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, old.Replica.CheckAppend(RequiredAcks.All)?.Error);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, old.Replica.Admission.CheckAppend(RequiredAcks.All)?.Error);
         Assert.Equal(next.Replica.Log.LastEpoch, old.Replica.Log.EpochBefore(new Offset(2)));
         await trio.UntilAsync(() => next.Replica.InSync.Contains(old.Id), tick: true);
     }
@@ -261,7 +261,7 @@ public sealed class PartitionReplicaTests
         await trio.UntilAsync(() => old.Replica.Log.FlushedOffset == new Offset(1));
         next.Membership.Set([next.Id, trio.Nodes[2].Id]);
         trio.Advance(ReplicaTrio.LeaseMs + 100);
-        await next.Replica.LeadAsync(isNewTerm: false);
+        await next.Replica.Leadership.LeadAsync(isNewTerm: false);
         Assert.False(waiting.IsCompleted);
 
         old.Replica.See((await trio.Table.FindAsync(old.Replica.TopicId, 0))!);
@@ -285,8 +285,8 @@ public sealed class PartitionReplicaTests
         await trio.UntilAsync(() => waiting.IsCompleted, tick: true);
 
         Assert.Equal(ErrorCode.NotEnoughReplicasAfterAppend, (await waiting).Error);
-        Assert.Equal(ErrorCode.NotEnoughReplicas, leader.Replica.CheckAppend(RequiredAcks.All)?.Error);
-        Assert.Null(leader.Replica.CheckAppend(RequiredAcks.Leader));
+        Assert.Equal(ErrorCode.NotEnoughReplicas, leader.Replica.Admission.CheckAppend(RequiredAcks.All)?.Error);
+        Assert.Null(leader.Replica.Admission.CheckAppend(RequiredAcks.Leader));
         Assert.Equal([leader.Id], (await trio.Table.FindAsync(leader.Replica.TopicId, 0))!.InSync.Members);
         Assert.Equal(Offset.Zero, leader.Replica.Log.HighWatermark);
     }
@@ -317,7 +317,7 @@ public sealed class PartitionReplicaTests
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
 
         (LeaderEpoch Epoch, Offset EndOffset)[] terms = await Task.WhenAll(
-            Enumerable.Range(0, 8).Select(_ => trio.Nodes[0].Replica.LeadAsync(isNewTerm: true))
+            Enumerable.Range(0, 8).Select(_ => trio.Nodes[0].Replica.Leadership.LeadAsync(isNewTerm: true))
         );
 
         Assert.Equal(8, terms.Select(term => term.Epoch).Distinct().Count());
@@ -330,18 +330,18 @@ public sealed class PartitionReplicaTests
         await using ReplicaTrio trio = await ReplicaTrio.StartAsync();
         (TrioNode leader, TrioNode next) = (trio.Nodes[0], trio.Nodes[1]);
         Assert.Equal(ErrorCode.None, (await leader.AppendAsync("a")).Error);
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => next.Replica.LeadAsync(isNewTerm: false));
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => next.Replica.Leadership.LeadAsync(isNewTerm: false));
 
-        (NodeId Successor, LeaderEpoch Epoch)? resigned = await leader.Replica.ResignAsync(TimeSpan.FromSeconds(10));
+        (NodeId Successor, LeaderEpoch Epoch)? resigned = await leader.Replica.Leadership.ResignAsync(TimeSpan.FromSeconds(10));
 
         Assert.Equal(next.Id.Node, resigned?.Successor);
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await leader.AppendAsync("b")).Error);
-        Assert.Equal(ErrorCode.NotLeaderOrFollower, leader.Replica.CheckRead()?.Error);
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => leader.Replica.LeadAsync(isNewTerm: false));
-        next.Replica.Released(resigned!.Value.Epoch);
-        await next.Replica.LeadAsync(isNewTerm: false);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, leader.Replica.Admission.CheckRead()?.Error);
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => leader.Replica.Leadership.LeadAsync(isNewTerm: false));
+        next.Replica.Leadership.Released(resigned!.Value.Epoch);
+        await next.Replica.Leadership.LeadAsync(isNewTerm: false);
         Assert.False(leader.Replica.IsLeading);
-        await trio.UntilAsync(() => next.Replica.CheckRead() is null, tick: true);
+        await trio.UntilAsync(() => next.Replica.Admission.CheckRead() is null, tick: true);
         Assert.Equal(new Offset(1), (await next.AppendAsync("c")).BaseOffset);
     }
 

@@ -66,7 +66,7 @@ public sealed class PushClassTests
 
         trio.Advance(ReplicaTrio.LeaseMs);
 
-        await trio.UntilAsync(() => leader.Replica.CheckRead() is null, tick: true);
+        await trio.UntilAsync(() => leader.Replica.Admission.CheckRead() is null, tick: true);
         Assert.Equal(3, leader.Replica.Row.InSync.Members.Count);
         Assert.Equal(Offset.Zero, trio.Nodes[1].Replica.Log.EndOffset);
         bulk.Return(PushMemory.BytesPerNodeMax);

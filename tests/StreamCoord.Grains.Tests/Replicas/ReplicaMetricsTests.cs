@@ -44,7 +44,7 @@ public sealed class ReplicaMetricsTests
             (1, 1, 2),
             (metrics.Read(Prefix + "under_replicated"), metrics.Read(Prefix + "under_min_isr"), metrics.Read(Prefix + "isr_shrinks"))
         );
-        Assert.Equal(ErrorCode.NotEnoughReplicas, leader.Replica.CheckAppend(RequiredAcks.All)?.Error);
+        Assert.Equal(ErrorCode.NotEnoughReplicas, leader.Replica.Admission.CheckAppend(RequiredAcks.All)?.Error);
         Assert.Equal((0, 0), (metrics.Read(Prefix + "isr_expands"), metrics.Read(Prefix + "offline")));
 
         trio.Heal();
@@ -68,13 +68,13 @@ public sealed class ReplicaMetricsTests
         trio.SetAlive(next, third);
         Assert.Equal((1, 0), (metrics.Read(Prefix + "offline"), metrics.Read(Prefix + "leaders")));
         trio.Advance(ReplicaTrio.LeaseMs + 100);
-        await next.Replica.LeadAsync(isNewTerm: false);
+        await next.Replica.Leadership.LeadAsync(isNewTerm: false);
 
         Assert.Equal(
             (0, 1, 1),
             (metrics.Read(Prefix + "offline"), metrics.Read(Prefix + "leaders"), metrics.Read(Prefix + "leader_changes"))
         );
-        await next.Replica.LeadAsync(isNewTerm: true);
+        await next.Replica.Leadership.LeadAsync(isNewTerm: true);
         Assert.Equal(1, metrics.Read(Prefix + "leader_changes"));
     }
 

@@ -46,8 +46,8 @@ internal sealed class ReplicaTrio : IAsyncDisposable
     {
         var trio = new ReplicaTrio { CatchUpBytesPerSecond = catchUpBytesPerSecond };
         await trio.OpenAsync(inSyncMin);
-        await trio.Nodes[0].Replica.LeadAsync(isNewTerm: false);
-        await trio.UntilAsync(() => trio.Nodes[0].Replica.CheckRead() is null, tick: true);
+        await trio.Nodes[0].Replica.Leadership.LeadAsync(isNewTerm: false);
+        await trio.UntilAsync(() => trio.Nodes[0].Replica.Admission.CheckRead() is null, tick: true);
         return trio;
     }
 
@@ -92,9 +92,11 @@ internal sealed class ReplicaTrio : IAsyncDisposable
             () =>
             {
                 takeOvers.AddRange(
-                    Nodes.Where(node => node.IsAlive && node.Replica.IsTakeOverDue()).Select(node => node.Replica.LeadAsync(false))
+                    Nodes
+                        .Where(node => node.IsAlive && node.Replica.Leadership.IsTakeOverDue())
+                        .Select(node => node.Replica.Leadership.LeadAsync(false))
                 );
-                return Nodes.Any(node => node.IsAlive && node.Replica.CheckRead() is null);
+                return Nodes.Any(node => node.IsAlive && node.Replica.Admission.CheckRead() is null);
             },
             tick: true
         );
@@ -315,7 +317,7 @@ internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDispos
         Context.Ticks.Tick(replica =>
         {
             TickCount++;
-            replica.Tick();
+            replica.Ticker.Tick();
         });
 
     public Task<bool> RenewAsync(NodeId node, Guid grant) =>
@@ -335,7 +337,9 @@ internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDispos
             PushReply? reply = null;
             if (!_trio.IsCut(Id.Node, node))
             {
-                reply = await _trio.Nodes[node.Value - 1].Replica.FollowAsync(push.Push, new RecordData(push.Data.Bytes.ToArray()));
+                reply = await _trio
+                    .Nodes[node.Value - 1]
+                    .Replica.Incoming.FollowAsync(push.Push, new RecordData(push.Data.Bytes.ToArray()));
             }
             push.End(_trio.IsCut(node, Id.Node) ? null : reply);
         });
@@ -362,7 +366,7 @@ internal sealed class TrioNode : IPeers, ILogger<PartitionReplica>, IAsyncDispos
         }
         PartitionReplica other = _trio.Nodes[node.Value - 1].Replica;
         other.See(row);
-        return await other.FindEndAsync();
+        return await other.Leadership.FindEndAsync();
     }
 
     public Task ReportDiskAsync(string? problem) => Task.CompletedTask;

@@ -50,9 +50,11 @@ public sealed class RolledBackReplicaTests
 
         trio.Advance(10 * ReplicaTrio.LeaseMs);
 
-        Assert.False(stale.Replica.IsTakeOverDue());
-        Assert.Equal([trio.Nodes[1].Id.Node, trio.Nodes[2].Id.Node], stale.Replica.FindAwaited());
-        LeadershipRefusedException refusal = await Assert.ThrowsAsync<LeadershipRefusedException>(() => stale.Replica.LeadAsync(false));
+        Assert.False(stale.Replica.Leadership.IsTakeOverDue());
+        Assert.Equal([trio.Nodes[1].Id.Node, trio.Nodes[2].Id.Node], stale.Replica.Leadership.FindAwaited());
+        LeadershipRefusedException refusal = await Assert.ThrowsAsync<LeadershipRefusedException>(() =>
+            stale.Replica.Leadership.LeadAsync(false)
+        );
         Assert.Contains("with that of node 2 or 3", refusal.Message, StringComparison.Ordinal);
         await trio.RestartAsync(trio.Nodes[2]);
         trio.Cut(trio.Nodes[1], trio.Nodes[2]);
@@ -86,7 +88,7 @@ public sealed class RolledBackReplicaTests
             (await ElectUncleanAsync(stale, acceptLoss: false)).Message,
             StringComparison.Ordinal
         );
-        Assert.False(stale.Replica.IsTakeOverDue());
+        Assert.False(stale.Replica.Leadership.IsTakeOverDue());
         await ElectUncleanAsync(stale, acceptLoss: true);
 
         Assert.Same(stale, await trio.ElectAsync());
@@ -125,7 +127,7 @@ public sealed class RolledBackReplicaTests
         trio.Heal();
         trio.SetAlive([.. trio.Nodes]);
 
-        await trio.UntilAsync(() => follower.Replica.IsContesting, tick: true);
+        await trio.UntilAsync(() => follower.Replica.Leadership.IsContesting, tick: true);
         await trio.LiveAsync(ReplicaTrio.LeaseMs);
 
         Assert.Equal(new Offset(3), follower.Replica.Log.EndOffset);
@@ -147,7 +149,7 @@ public sealed class RolledBackReplicaTests
         former.Disk.Overwrite(segment, snapshot.Read(segment));
 
         Assert.Equal(ErrorCode.NotLeaderOrFollower, (await former.AppendAsync("in the same epoch")).Error);
-        await Assert.ThrowsAsync<LeadershipRefusedException>(() => former.Replica.LeadAsync(isNewTerm: false));
+        await Assert.ThrowsAsync<LeadershipRefusedException>(() => former.Replica.Leadership.LeadAsync(isNewTerm: false));
 
         Assert.Equal(new Offset(3), (await trio.ElectAsync()).Replica.Log.HighWatermark);
     }

@@ -52,7 +52,7 @@ public sealed class UnconfiguredReplicaTests
     {
         await using TreeSilo silo = await TreeSilo.StartAsync();
         PartitionReplica replica = await CreateAsync(silo, replicas: 1);
-        await replica.LeadAsync(isNewTerm: false);
+        await replica.Leadership.LeadAsync(isNewTerm: false);
         // As before a restart: the record is far older than the default retention.
         Assert.Null((await replica.Log.Appends.AppendAsync(OldBatch(), RequiredAcks.All)).Message);
         LeaderAppends appends = silo.Services.GetRequiredService<LeaderAppends>();

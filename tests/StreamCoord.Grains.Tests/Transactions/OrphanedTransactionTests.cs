@@ -98,8 +98,8 @@ public sealed class OrphanedTransactionTests : IAsyncDisposable
         Assert.Equal(ErrorCode.None, await client.AppendAsync(Partition, "committed"));
 
         PartitionReplica replica = FindReplica(_topicId);
-        await replica.LeadAsync(isNewTerm: true, above: new LeaderEpoch(UncleanEpochs.Step - 2));
-        await replica.LeadAsync(isNewTerm: true);
+        await replica.Leadership.LeadAsync(isNewTerm: true, above: new LeaderEpoch(UncleanEpochs.Step - 2));
+        await replica.Leadership.LeadAsync(isNewTerm: true);
 
         Assert.True(UncleanEpochs.FollowsLoss(replica.Log.Epoch));
         Assert.Equal(ErrorCode.None, await client.EndAsync(isCommit: true));
@@ -124,8 +124,8 @@ public sealed class OrphanedTransactionTests : IAsyncDisposable
     // The log gives up its end, and gets a leader in the next history.
     private static async Task ElectAsync(PartitionReplica replica, Offset kept)
     {
-        await replica.TruncateAsync(kept, replica.Log.Epoch);
-        await replica.LeadAsync(isNewTerm: true);
+        await replica.Leadership.TruncateAsync(kept, replica.Log.Epoch);
+        await replica.Leadership.LeadAsync(isNewTerm: true);
     }
 
     private async Task<TransactionClient> StartAsync(bool raisesEpoch, int checkIntervalMs)

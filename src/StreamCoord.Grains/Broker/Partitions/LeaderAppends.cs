@@ -34,7 +34,7 @@ internal sealed partial class LeaderAppends(
                 AppendReply.Refused(ErrorCode.UnknownTopicOrPartition, $"Topic '{partition.Topic}' was created again. Retry.")
             );
         }
-        if ((replica.CheckAppend(request.Acks) ?? replica.CheckConfigured()) is var (error, message))
+        if ((replica.Admission.CheckAppend(request.Acks) ?? replica.CheckConfigured()) is var (error, message))
         {
             return Task.FromResult(AppendReply.Refused(error, message));
         }
@@ -89,7 +89,7 @@ internal sealed partial class LeaderAppends(
                 : new MarkerReply(ErrorCode.None, null);
         }
         // An open transaction blocks read_committed consumers, so it must be able to end on a full disk too.
-        AppendReply reply = replica.CheckAppend(RequiredAcks.All, mayUseReserve: true) is var (error, message)
+        AppendReply reply = replica.Admission.CheckAppend(RequiredAcks.All, mayUseReserve: true) is var (error, message)
             ? AppendReply.Refused(error, message)
             : await replica.Log.Stalls.WaitAsync(replica.Log.Appends.AppendMarkerAsync(marker));
         return new MarkerReply(reply.Error, reply.Message);
@@ -136,6 +136,8 @@ internal sealed partial class LeaderAppends(
             reply.Conflicts is not null
             || reply.Error is ErrorCode.OutOfOrderSequenceNumber or ErrorCode.InvalidTxnState
             || (reply.Error == ErrorCode.PolicyViolation && replica.Log.Maintenance.Refusal is not null);
-        return hasReadLog && replica.CheckRead() is var (_, message) ? AppendReply.Refused(ErrorCode.NotLeaderOrFollower, message) : reply;
+        return hasReadLog && replica.Admission.CheckRead() is var (_, message)
+            ? AppendReply.Refused(ErrorCode.NotLeaderOrFollower, message)
+            : reply;
     }
 }

@@ -161,5 +161,5 @@ internal sealed class LocalPartitions(IGrainFactory grains, LeadershipCache rows
             : null;
 
     private PartitionReplica? FindReadable(TopicPartition partition) =>
-        Find(partition) is { } replica && replica.CheckRead() is null ? replica : null;
+        Find(partition) is { } replica && replica.Admission.CheckRead() is null ? replica : null;
 }

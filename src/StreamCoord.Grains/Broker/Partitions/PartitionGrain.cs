@@ -360,7 +360,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     private async ValueTask<Access> ServeAsync()
     {
         Access access = _replica is { IsLeading: true } leading && !HasLostName ? Access.To(leading) : await LeadAsync();
-        return access.Replica?.CheckRead() is var (error, message) ? Access.Refused(error, message) : access;
+        return access.Replica?.Admission.CheckRead() is var (error, message) ? Access.Refused(error, message) : access;
     }
 
     private ValueTask<Access> LeadAsync() =>
@@ -414,7 +414,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
 
     private async Task<Access> LeadAsync(PartitionReplica replica, bool isNewTerm)
     {
-        (LeaderEpoch epoch, Offset end) = await replica.LeadAsync(isNewTerm);
+        (LeaderEpoch epoch, Offset end) = await replica.Leadership.LeadAsync(isNewTerm);
         parts.Locals.Add(_partition, replica);
         return Access.To(replica) with { Epoch = epoch, EndOffset = end };
     }

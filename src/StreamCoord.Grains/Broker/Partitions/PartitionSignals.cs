@@ -10,5 +10,5 @@ internal sealed class PartitionSignals(LocalPartitions leaders, LocalFollowers f
     public TopicId? FindTopicId(TopicPartition partition) => (leaders.Find(partition) ?? followers.Find(partition))?.TopicId;
 
     public bool StaysReadable(TopicPartition partition, int durationMs) =>
-        leaders.Find(partition)?.KeepsLease(durationMs) ?? followers.Find(partition) is not null;
+        leaders.Find(partition)?.Admission.KeepsLease(durationMs) ?? followers.Find(partition) is not null;
 }

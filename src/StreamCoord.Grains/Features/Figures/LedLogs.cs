@@ -48,7 +48,7 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, In
     // An unreplicated partition begins to lead only when it is used. All its records are committed.
     private static LogFigures? Measure(PartitionReplica? replica) =>
         replica is { Log: { Files.KnownSizeBytes: { } sizeBytes } log }
-        && (replica.IsLeading ? replica.CheckRead() is null : replica.Row.HasOneCopy)
+        && (replica.IsLeading ? replica.Admission.CheckRead() is null : replica.Row.HasOneCopy)
             ? new LogFigures(
                 replica.TopicId,
                 replica.Partition,

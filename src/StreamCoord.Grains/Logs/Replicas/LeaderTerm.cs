@@ -38,7 +38,7 @@ internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
     public int ReplicationFactor => replica.Row.Assignment.Target.Count;
 
     /// <summary>True if reads are current: no other replica can have become the leader.</summary>
-    public bool HoldsLease => !HasEnded && replica.CheckRead() is null;
+    public bool HoldsLease => !HasEnded && replica.Admission.CheckRead() is null;
 
     /// <summary>
     /// Waits for <see cref="HoldsLease"/>, which shows that no other replica has led since the term began. The lease also lapses when only
@@ -57,7 +57,7 @@ internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
     }
 
     /// <summary>Returns the reason why appends with <c>acks=all</c> are rejected, or null.</summary>
-    public (ErrorCode Error, string Message)? CheckAppend() => replica.CheckAppend(RequiredAcks.All);
+    public (ErrorCode Error, string Message)? CheckAppend() => replica.Admission.CheckAppend(RequiredAcks.All);
 
     /// <summary>
     /// Appends the service's own batches with <c>acks=all</c>, without the partition's grain. The caller may resume on a disk or network
@@ -84,8 +84,10 @@ internal sealed class LeaderTerm(PartitionReplica replica, LeaderEpoch epoch)
         }
     }
 
-    /// <summary>Removes committed records from an offset on, and ends the term. See <see cref="PartitionReplica.TruncateAsync"/>.</summary>
-    public Task TruncateAsync(Offset end) => replica.TruncateAsync(end, epoch);
+    /// <summary>
+    /// Removes committed records from an offset on, and ends the term. See <see cref="ReplicaLeadership.TruncateAsync"/>.
+    /// </summary>
+    public Task TruncateAsync(Offset end) => replica.Leadership.TruncateAsync(end, epoch);
 
     // Called under locks, so the token's callbacks run on the pool.
     internal void End() => _ended.CancelAsync().Ignore();

@@ -89,13 +89,13 @@ internal sealed partial class LeadershipMoves(ReplicaContext context, ILogger<Le
     {
         try
         {
-            return await replica.ResignAsync(Patience, wanted) is { } resigned
+            return await replica.Leadership.ResignAsync(Patience, wanted) is { } resigned
                 && await ReleaseAsync(replica, resigned.Successor, resigned.Epoch);
         }
         finally
         {
             // Always end the handover, because it blocks this replica from claiming new epochs.
-            await replica.ResumeAsync();
+            await replica.Leadership.ResumeAsync();
         }
     }
 

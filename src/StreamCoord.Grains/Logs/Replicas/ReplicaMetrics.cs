@@ -142,8 +142,8 @@ internal sealed class ReplicaMetrics : IDisposable
             "Partitions in the cluster without a live leader, as seen by this silo.",
             () =>
                 CountOffline(rows, nodes.Alive)
-                + (outage.Since is null ? 0 : copies().Count(copy => copy.HasSilentLeader))
-                + copies().Count(copy => copy.Row.LeaderNode == self && copy.FindAwaited().Count > 0)
+                + (outage.Since is null ? 0 : copies().Count(copy => copy.Leadership.HasSilentLeader))
+                + copies().Count(copy => copy.Row.LeaderNode == self && copy.Leadership.FindAwaited().Count > 0)
         );
         Meter.CreateObservableGauge(
             "streamcoord.replication.follower_lag",

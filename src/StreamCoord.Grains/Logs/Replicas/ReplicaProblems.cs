@@ -40,7 +40,7 @@ internal sealed partial class ReplicaProblems(
     {
         PartitionReplica[] active = [.. replicas.All.Where(replica => !replica.IsIdle && !replica.Row.HasOneCopy)];
         IEnumerable<string> waiting = active
-            .GroupBy(replica => string.Join(" or ", replica.FindAwaited().Select(node => node.Value).Order()))
+            .GroupBy(replica => string.Join(" or ", replica.Leadership.FindAwaited().Select(node => node.Value).Order()))
             .Where(group => group.Key.Length > 0)
             .Select(group =>
                 $"Node {replicas.Self} {(group.All(replica => replica.IsVerified) ? "" : "has restarted, and ")}"
@@ -49,7 +49,7 @@ internal sealed partial class ReplicaProblems(
                 + "run 'streamcoord cluster elect-unclean --all'."
             );
         IEnumerable<string> contesting = active
-            .Where(replica => replica.IsContesting)
+            .Where(replica => replica.Leadership.IsContesting)
             .GroupBy(replica => replica.Row.LeaderNode)
             .Select(group =>
                 $"Node {replicas.Self} does not follow node {group.Key} in {name(group)}, because that leader lacks committed records "

@@ -189,7 +189,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     public async Task<PushReply?> PushAsync(ReplicaPush push)
     {
         using RecordData data = push.Data;
-        return await FindAsync(push.TopicId, push.Partition) is { } replica ? await replica.FollowAsync(push.Push, data) : null;
+        return await FindAsync(push.TopicId, push.Partition) is { } replica ? await replica.Incoming.FollowAsync(push.Push, data) : null;
     }
 
     /// <summary>Renews a shared lease that this silo has granted. Returns false if it has ended.</summary>
@@ -206,7 +206,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     {
         if (_replicas.TryGetValue((term.TopicId, term.Partition), out PartitionReplica? replica))
         {
-            replica.Released(term.Epoch);
+            replica.Leadership.Released(term.Epoch);
             BeginTakeOver(replica);
         }
     }
@@ -217,7 +217,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
 
     /// <summary>Returns the end of the local replica's log, or null if there is no local replica.</summary>
     public async Task<ReplicaEnd?> FindEndAsync(TopicId topicId, int partition) =>
-        await FindAsync(topicId, partition) is { } replica ? await replica.FindEndAsync() : null;
+        await FindAsync(topicId, partition) is { } replica ? await replica.Leadership.FindEndAsync() : null;
 
     /// <inheritdoc cref="IReplicaService.ReadCommitted"/>
     public async Task<byte[]?> ReadCommittedAsync(TopicId topicId, int partition, Offset from, int maxBytes)
@@ -362,7 +362,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     private async Task TickAsync()
     {
         // Take over the tree first, because the silo can serve as soon as it is available.
-        if (TryFind(TreePartition.TopicId, 0) is { } tree && tree.IsTakeOverDue())
+        if (TryFind(TreePartition.TopicId, 0) is { } tree && tree.Leadership.IsTakeOverDue())
         {
             BeginTakeOver(tree);
         }
@@ -394,15 +394,15 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
 
     private void Tick(PartitionReplica replica)
     {
-        replica.Tick();
-        if (replica.IsTakeOverDue())
+        replica.Ticker.Tick();
+        if (replica.Leadership.IsTakeOverDue())
         {
             BeginTakeOver(replica);
         }
         else if (!_handingOver.IsCancellationRequested && replica.IsLeading && !replica.Log.Stalls.IsStalled)
         {
             _moves.MoveIfDue(replica);
-            if (replica.HasFailedHandOver)
+            if (replica.Leadership.HasFailedHandOver)
             {
                 BeginTakeOver(replica);
             }
@@ -421,7 +421,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
     {
         try
         {
-            await replica.LeadAsync(isNewTerm: false);
+            await replica.Leadership.LeadAsync(isNewTerm: false);
         }
         catch (LeadershipRefusedException)
         {

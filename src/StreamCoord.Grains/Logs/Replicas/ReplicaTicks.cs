@@ -114,7 +114,7 @@ internal sealed class ReplicaTicks
                 continue;
             }
             work(replica);
-            replica.EndTick();
+            replica.Ticker.EndTick();
             NoteBusy();
         }
     }

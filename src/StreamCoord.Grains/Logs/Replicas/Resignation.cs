@@ -1,9 +1,10 @@
+using StreamCoord.Log;
 using StreamCoord.Replication;
 
 namespace StreamCoord.Grains.Replicas;
 
 /// <summary>Ends a term voluntarily: after appends have stopped, waits for a fully caught-up successor. Single use.</summary>
-internal sealed class Resignation(PartitionReplica replica, LeaderReplica term, ReplicaContext context)
+internal sealed class Resignation(ReplicaState state, PartitionLog log, LeaderReplica term, ReplicaContext context)
 {
     private static readonly TimeSpan Interval = TimeSpan.FromMilliseconds(5);
 
@@ -22,13 +23,13 @@ internal sealed class Resignation(PartitionReplica replica, LeaderReplica term, 
             {
                 return (node, term.Epoch);
             }
-            replica.ContinuePushes();
+            state.ContinuePushes();
             await Task.Delay(Interval, context.Clock.Time);
         }
         // Fail the pending appends: their commit may never be reported, and they would block shutdown.
-        replica.Log.Replication.RefuseUncommitted(
+        log.Replication.RefuseUncommitted(
             ErrorCode.NotEnoughReplicasAfterAppend,
-            $"Node {context.Self} is handing over partition {replica.Partition}, but no follower caught up in time. "
+            $"Node {context.Self} is handing over partition {state.Row.Partition}, but no follower caught up in time. "
                 + $"The records may still be committed."
         );
         return null;
@@ -37,7 +38,7 @@ internal sealed class Resignation(PartitionReplica replica, LeaderReplica term, 
     private (bool IsOver, NodeId? Successor) Look(NodeId? wanted)
     {
         (bool isOver, NodeId? successor) = (true, null);
-        replica.UnderGate(leader =>
+        state.UnderGate(leader =>
         {
             if (leader != term)
             {
@@ -46,7 +47,7 @@ internal sealed class Resignation(PartitionReplica replica, LeaderReplica term, 
             isOver = false;
             context.MarkUnreachable(leader);
             // The replicas are ordered so that the others share a silo's partitions evenly.
-            IEnumerable<NodeId> heirs = wanted is { } only ? [only] : replica.Row.Replicas;
+            IEnumerable<NodeId> heirs = wanted is { } only ? [only] : state.Row.Replicas;
             if (heirs.Select(heir => leader.FindSuccessor(heir)).FirstOrDefault(heir => heir is not null) is { } found)
             {
                 leader.Resign(found);

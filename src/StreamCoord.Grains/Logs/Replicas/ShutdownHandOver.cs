@@ -38,7 +38,7 @@ internal sealed partial class ShutdownHandOver(ReplicaContext context, Leadershi
         await Task.WhenAll(
             replicas.Select(async replica =>
             {
-                if (await replica.ResignAsync(HandOverPatience) is { } resigned)
+                if (await replica.Leadership.ResignAsync(HandOverPatience) is { } resigned)
                 {
                     released.Add((resigned.Successor, new ReleasedTerm(replica.TopicId, replica.Partition, resigned.Epoch)));
                 }

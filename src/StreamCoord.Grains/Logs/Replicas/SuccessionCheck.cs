@@ -22,7 +22,7 @@ internal sealed partial class SuccessionCheck(PartitionReplica replica, IReplica
     {
         IReadOnlySet<ReplicaId> alive = context.Nodes.Alive;
         IEnumerable<ReplicaId> awaited =
-            replica.IsAppointed && replica.IsVerified ? []
+            replica.Leadership.IsAppointed && replica.IsVerified ? []
             : _suspectsOlderCopy && !replica.IsVerified && FindOffline(row, alive) is [_, ..] offline ? offline
             : Succession.FindAwaited(row.InSync, alive);
         return [.. awaited.Select(other => other.Node)];
@@ -37,7 +37,7 @@ internal sealed partial class SuccessionCheck(PartitionReplica replica, IReplica
     public async Task<LogEnd?> FindBetterAsync(LeadershipRow won)
     {
         IReadOnlySet<ReplicaId> alive = context.Nodes.Alive;
-        LogEnd own = (await replica.FindEndAsync()).Of(context.Self);
+        LogEnd own = (await replica.Leadership.FindEndAsync()).Of(context.Self);
         ReplicaId[] asked = [.. won.InSync.Candidates.Where(other => other != context.Self && alive.Contains(other))];
         (List<LogEnd> ends, long leasedUntilMs, LogEnd? chosen) = ([], long.MinValue, null);
         await new EndQuery(context, won, Patience).RunAsync(asked, (other, end) =>

@@ -83,7 +83,7 @@ internal sealed class TreeLog
         _log.Health.IsDiskFailing || _log.Stalls.IsStalled ? Task.CompletedTask : _log.Reads.WaitForRecordsAsync(offset, cancellationToken);
 
     /// <summary>True if this replica is certain to be the leader, whether or not it can write.</summary>
-    public bool HoldsLease => _replica is { } replica && replica.CheckRead() is null;
+    public bool HoldsLease => _replica is { } replica && replica.Admission.CheckRead() is null;
 
     /// <inheritdoc cref="PartitionReplica.FindTerm"/>
     public LeaderTerm? FindTerm() => _replica?.FindTerm();
@@ -95,7 +95,7 @@ internal sealed class TreeLog
         try
         {
             _raisedAbove = above.Value;
-            await _replica!.LeadAsync(isNewTerm: true, above);
+            await _replica!.Leadership.LeadAsync(isNewTerm: true, above);
         }
         catch (Exception failure) when (failure is LeadershipRefusedException or IOException or DbException)
         {

@@ -46,7 +46,7 @@ internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistr
         {
             return new(ErrorCode.NotLeaderOrFollower, $"Node {replicas.Self} does not lead the deleted partition {partition}.");
         }
-        return await attempts.TryAsync(() => replica.LeadAsync(isNewTerm: false)) is { } failure
+        return await attempts.TryAsync(() => replica.Leadership.LeadAsync(isNewTerm: false)) is { } failure
             ? new(ErrorCode.NotLeaderOrFollower, failure)
             : await PartitionFailures.GuardAsync(
                 partition,
@@ -67,7 +67,7 @@ internal sealed class NodeDeletionsGrain(DeletedTopicCache cache, ReplicaRegistr
             return null;
         }
         // This opens a log that has not been used since the startup.
-        await replica.FindEndAsync();
+        await replica.Leadership.FindEndAsync();
         return (replica.Log.EndOffset - replica.Log.StartOffset, (await replica.Log.Lookups.MeasureAsync()).SizeBytes);
     }
 }

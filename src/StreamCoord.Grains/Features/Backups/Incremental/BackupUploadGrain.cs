@@ -74,7 +74,7 @@ internal sealed class BackupUploadGrain(ReplicaRegistry replicas, TargetObjects?
         {
             throw new IOException($"Node {replicas.Self} is not the leader.");
         }
-        if (replica.CheckRead() is var (_, message))
+        if (replica.Admission.CheckRead() is var (_, message))
         {
             throw new IOException(message);
         }
