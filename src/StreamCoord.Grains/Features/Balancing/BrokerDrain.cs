@@ -2,7 +2,6 @@ using System.Data.Common;
 using StreamCoord.Brokers;
 using StreamCoord.Events;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
 using StreamCoord.Grains.Placement;
 using StreamCoord.Grains.Topics;
