@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
+using System.Text;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Backups;
 using StreamCoord.Cli.Commands;
@@ -248,6 +249,11 @@ internal static class CommandLine
         catch (StartRefusedException wrongOption)
         {
             terminal.Error.WriteLine(wrongOption.Message);
+            return ExitCodes.Usage;
+        }
+        catch (DecoderFallbackException)
+        {
+            terminal.Error.WriteLine("The input is not UTF-8 text. Save it as UTF-8.");
             return ExitCodes.Usage;
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)

@@ -268,6 +268,26 @@ public sealed class RecordCommandTests(OneSilo silo)
         }
     }
 
+    // Each character stands for one byte. The second line is invalid.
+    [Theory]
+    [InlineData("plain", "a:1\nb:gr\u00fcn\n")]
+    [InlineData("marked", "\u00ef\u00bb\u00bfa:1\nb:gr\u00fcn\n")]
+    [InlineData("cut", "a:1\nb:gr\u00c3")]
+    [InlineData("wide", "\u00ff\u00fea\0:\01\0\n\0b\0:\0x")]
+    [InlineData("paged", "a:1\nb:\u0081 \n", "--encoding", "shift_jis")]
+    public async Task InvalidBytes_AreRefusedWithTheirLine(string name, string bytes, params string[] options)
+    {
+        using var directory = new TemporaryDirectory();
+        string file = Path.Combine(directory.Path, "text.txt");
+        await File.WriteAllBytesAsync(file, Encoding.Latin1.GetBytes(bytes), TestContext.Current.CancellationToken);
+
+        ToolResult result = await silo.RunAsync(["produce", $"invalid-{name}", "-f", file, "-K", ":", .. options]);
+
+        Assert.Equal(ExitCodes.Refused, result.Code);
+        Assert.Matches("Line 2: .*not valid.*--encoding", result.Error);
+        Assert.Empty((await silo.RunAsync(["consume", $"invalid-{name}", "-e"])).Done().Out);
+    }
+
     [Theory]
     [InlineData("--offset needs --partition", "consume", "t", "--offset", "3")]
     [InlineData("leave out --partition", "consume", "t", "-g", "g", "--partition", "0")]

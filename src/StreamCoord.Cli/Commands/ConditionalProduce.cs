@@ -75,24 +75,17 @@ internal static class ConditionalProduce
 
     private static async Task<string> ReadLineAsync(Stream input, LineOptions lines, CancellationToken stop)
     {
-        using var reader = new StreamReader(input, lines.Encoding ?? new UTF8Encoding(false, throwOnInvalidBytes: true), leaveOpen: true);
-        try
-        {
-            return await NextAsync() is { } line && await NextAsync() is null
-                ? line
-                : throw CliException.Usage("A condition applies to one record, so the input must have exactly one line.");
-        }
-        catch (DecoderFallbackException)
-        {
-            throw CliException.Usage("The input cannot be decoded. Specify its encoding with --encoding, such as windows-1252.");
-        }
+        using var reader = new InputLines(input, lines.Encoding);
+        return await NextAsync() is { } line && await NextAsync() is null
+            ? line
+            : throw CliException.Usage("A condition applies to one record, so the input must have exactly one line.");
 
         async Task<string?> NextAsync()
         {
             string? next;
             do
             {
-                next = await reader.ReadLineAsync(stop);
+                next = await reader.ReadAsync(stop);
             } while (next is not null && lines.Skips(next));
             return next;
         }

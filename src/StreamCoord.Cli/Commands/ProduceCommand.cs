@@ -199,15 +199,11 @@ internal static class ProduceCommand
     private static Encoding? ParseEncoding(ArgumentResult result)
     {
         string name = result.Tokens[0].Value;
-        try
-        {
-            return CodePagesEncodingProvider.Instance.GetEncoding(name)
-                ?? Encoding.GetEncoding(name, EncoderFallback.ExceptionFallback, DecoderFallback.ExceptionFallback);
-        }
-        catch (ArgumentException)
+        Encoding? encoding = StrictText.FindEncoding(name);
+        if (encoding is null)
         {
             result.AddError($"Unknown encoding '{name}'. Examples: utf-8, utf-16, iso-8859-1, windows-1252.");
-            return null;
         }
+        return encoding;
     }
 }

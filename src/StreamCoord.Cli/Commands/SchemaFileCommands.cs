@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
@@ -69,7 +68,7 @@ internal static class SchemaFileCommands
 
     private static async Task<string> ReadAsync(Invocation call)
     {
-        using var reader = new StreamReader(call.Value(File)?.OpenRead() ?? call.Terminal.OpenInput(), Encoding.UTF8);
+        using StreamReader reader = StrictText.Open(call.Value(File)?.OpenRead() ?? call.Terminal.OpenInput());
         string text = await reader.ReadToEndAsync(call.Stop);
         return string.IsNullOrWhiteSpace(text) ? throw CliException.Usage("The schema is empty.")
             : text.AsSpan().ContainsAny('\0', '\uFFFD') ? throw CliException.Usage("The schema is not UTF-8 text. Save it as UTF-8.")

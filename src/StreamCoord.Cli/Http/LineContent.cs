@@ -72,19 +72,13 @@ internal sealed class LineContent : HttpContent
 
     private async Task WriteObjectsAsync(Stream stream)
     {
-        using var reader = new StreamReader(
-            _input,
-            _options.Encoding ?? new UTF8Encoding(false, throwOnInvalidBytes: true),
-            detectEncodingFromByteOrderMarks: true,
-            BufferBytes,
-            leaveOpen: true
-        );
+        using var reader = new InputLines(_input, _options.Encoding);
         await using var writer = new StreamWriter(stream, new UTF8Encoding(false), BufferBytes, leaveOpen: true);
         var headers = _options
             .Headers.Select(header => (name: header.Key, value: Convert.ToBase64String(Encoding.UTF8.GetBytes(header.Value))))
             .ToArray();
         long total = 0;
-        for (long number = 1; await ReadLineAsync(reader) is { } line; number++)
+        while (await ReadLineAsync(reader) is { } line)
         {
             if (_options.Skips(line))
             {
@@ -95,7 +89,7 @@ internal sealed class LineContent : HttpContent
             JsonObject? record = RecordOf(line);
             if (record is null)
             {
-                Problem = $"Line {number}: Missing key separator '{_options.KeySeparator}' in '{line}'.";
+                Problem = $"Line {reader.Number}: Missing key separator '{_options.KeySeparator}' in '{line}'.";
                 break;
             }
             if (headers.Length > 0)
@@ -113,17 +107,15 @@ internal sealed class LineContent : HttpContent
         }
     }
 
-    private async Task<string?> ReadLineAsync(StreamReader reader)
+    private async ValueTask<string?> ReadLineAsync(InputLines reader)
     {
         try
         {
-            return await reader.ReadLineAsync();
+            return await reader.ReadAsync();
         }
-        catch (DecoderFallbackException)
+        catch (CliException invalid)
         {
-            Problem =
-                $"The input is not valid {(_options.Encoding ?? Encoding.UTF8).WebName}. "
-                + $"Specify its encoding with --encoding, such as windows-1252.";
+            Problem = invalid.Message;
             return null;
         }
     }

@@ -71,7 +71,7 @@ internal sealed record Terminal(TextWriter Out, TextWriter Error, Func<Stream> O
     {
         if (ReadKey is not { } readKey)
         {
-            using var input = new StreamReader(OpenInput());
+            using StreamReader input = StrictText.Open(OpenInput());
             return await input.ReadLineAsync(stop);
         }
         await Error.WriteAsync("Password: ");

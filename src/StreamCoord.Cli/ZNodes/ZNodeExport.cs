@@ -24,13 +24,7 @@ internal static class ZNodeExport
     {
         try
         {
-            // Editors and shells save text in other encodings than UTF-8, with a byte order mark.
-            using var reader = new StreamReader(
-                input,
-                new UTF8Encoding(false, throwOnInvalidBytes: true),
-                detectEncodingFromByteOrderMarks: true,
-                leaveOpen: true
-            );
+            using StreamReader reader = StrictText.Open(input);
             using var document = JsonDocument.Parse(await reader.ReadToEndAsync(stop), Edited);
             return Flatten(document.RootElement);
         }

@@ -6,12 +6,7 @@ internal static class JsonBytes
     /// <summary>Skips a byte order mark.</summary>
     /// <exception cref="FormatException">The bytes begin with a schema id.</exception>
     public static ReadOnlySpan<byte> Unwrap(ReadOnlySpan<byte> bytes) =>
-        bytes switch
-        {
-            [0xEF, 0xBB, 0xBF, .. var json] => json,
-            [0, _, _, _, _, ..] => throw new FormatException(
-                "It is not JSON, and may begin with a schema id. Add the registry's serde with AddSerde."
-            ),
-            _ => bytes,
-        };
+        bytes is [0, _, _, _, _, ..]
+            ? throw new FormatException("It is not JSON, and may begin with a schema id. Add the registry's serde with AddSerde.")
+            : StrictText.WithoutMark(bytes);
 }

@@ -17,7 +17,7 @@ internal ref struct MultiBody
 
     private MultiBody(ReadOnlySpan<byte> json, ZNodeOptions options)
     {
-        _json = new Utf8JsonReader(JsonBody.WithoutMark(json));
+        _json = new Utf8JsonReader(StrictText.WithoutMark(json));
         _options = options;
     }
 

@@ -75,15 +75,13 @@ internal sealed class JsonSource : Source
 
     public override IReadOnlyList<Source> Children => _parts;
 
-    public static ReadOnlySpan<byte> WithoutByteOrderMark(ReadOnlySpan<byte> json) => json is [0xEF, 0xBB, 0xBF, .. var rest] ? rest : json;
-
     public void ReadPayload(ReadOnlySpan<byte> payload)
     {
         if (!Utf8.IsValid(payload))
         {
             throw new SchemaException("The record is not valid JSON: it is not UTF-8.");
         }
-        payload = WithoutByteOrderMark(payload);
+        payload = StrictText.WithoutMark(payload);
         var json = new Utf8JsonReader(payload, new JsonReaderOptions { MaxDepth = ValueDecoder.DepthMax });
         json.Read();
         Read(ref json, payload);

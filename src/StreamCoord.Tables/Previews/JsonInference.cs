@@ -71,7 +71,7 @@ internal sealed class JsonInference(JsonInference? parent = null)
         }
         try
         {
-            var value = JsonElement.Parse(JsonSource.WithoutByteOrderMark(document), new() { MaxDepth = ValueDecoder.DepthMax });
+            var value = JsonElement.Parse(StrictText.WithoutMark(document), new() { MaxDepth = ValueDecoder.DepthMax });
             _lastDocument = ++_documents;
             Add(value, this);
         }

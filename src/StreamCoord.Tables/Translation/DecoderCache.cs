@@ -121,7 +121,7 @@ internal sealed class DecoderCache(SubjectSchemas schemas, TableRows rows, RowRu
         // While producers move to Avro or Protobuf, the others still write JSON.
         int position =
             all is [.., (not JsonSchemaDocument, _)]
-            && JsonSource.WithoutByteOrderMark(bytes).TrimStart(" \t\r\n"u8) is [(byte)'{', ..]
+            && StrictText.WithoutMark(bytes).TrimStart(" \t\r\n"u8) is [(byte)'{', ..]
             && Array.FindLastIndex(all, each => each.Schema is JsonSchemaDocument) is >= 0 and var json
                 ? json
                 : all.Length - 1;

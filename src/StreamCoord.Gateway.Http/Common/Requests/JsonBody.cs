@@ -25,9 +25,6 @@ internal static class JsonBody
             );
     }
 
-    /// <summary>Strips the byte order mark that some editors write.</summary>
-    public static ReadOnlySpan<byte> WithoutMark(ReadOnlySpan<byte> json) => json.StartsWith("\ufeff"u8) ? json["\ufeff"u8.Length..] : json;
-
     /// <summary>Rejects a content type other than JSON. A missing content type is accepted.</summary>
     public static void RequireJson(HttpRequest request)
     {

@@ -19,7 +19,7 @@ internal readonly record struct OpenSessionBody(int TimeoutMs)
         }
         try
         {
-            var reader = new Utf8JsonReader(JsonBody.WithoutMark(json));
+            var reader = new Utf8JsonReader(StrictText.WithoutMark(json));
             int? timeoutMs = null;
             bool isObject = reader.Read() && reader.TokenType == JsonTokenType.StartObject;
             while (isObject && reader.Read() && reader.TokenType == JsonTokenType.PropertyName)

@@ -10,8 +10,6 @@ internal static class ConfigurationFile
     /// <summary>A file that sets every option has about 10,000.</summary>
     private const int CharactersMax = 1024 * 1024;
 
-    private static readonly UTF8Encoding StrictUtf8 = new(encoderShouldEmitUTF8Identifier: false, throwOnInvalidBytes: true);
-
     /// <exception cref="StartRefusedException">The file is missing or invalid.</exception>
     public static IConfiguration Read(string path)
     {
@@ -38,7 +36,7 @@ internal static class ConfigurationFile
     // The file may be a pipe, which has no length.
     private static string ReadText(string path)
     {
-        using var reader = new StreamReader(PlainFiles.OpenRead(path), StrictUtf8, detectEncodingFromByteOrderMarks: true);
+        using StreamReader reader = StrictText.Open(PlainFiles.OpenRead(path));
         char[] text = new char[CharactersMax + 1];
         int length = reader.ReadBlock(text);
         return length <= CharactersMax ? new string(text, 0, length) : throw Refuse(path, $"It has more than {CharactersMax} characters.");
