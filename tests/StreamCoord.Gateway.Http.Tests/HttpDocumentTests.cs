@@ -73,6 +73,11 @@ public sealed class HttpDocumentTests
             Text is UTF-8 unless a byte order mark or `charset` says otherwise. It is stored as UTF-8 without the mark or line
             ending (LF or CR LF).
 
+            The parameter `key` names CSV's key column, and implies `header=present`. The separator is detected from the first rows.
+            If they leave it in doubt, the import is refused, and a first line such as `sep=;` settles it. A row may omit its last
+            cells. But if such a row ends the file without a line break, the file is refused as cut off. CSV is parsed in blocks, so
+            the newest rows of a slow stream wait for more input or for its end.
+
             A JSON record stays in its `partition` if it has no key, or if its `partition_count`, which exports add, is the topic's.
             Otherwise its key decides. The parameter `partition` overrides both. An import skips a record that is marked as
             `aborted`, and refuses a `pending` one. An import or copy also refuses a record that is older than the `retention.ms`.

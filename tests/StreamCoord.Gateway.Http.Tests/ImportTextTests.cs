@@ -115,6 +115,7 @@ public sealed class ImportTextTests
     [InlineData("JSON object", "[{\"value\":\"a\"}]", "utf-8", "application/jsonl")]
     [InlineData("in seconds", "{\"timestamp\":1700000000}", "utf-8", "application/jsonl")]
     [InlineData("not valid UTF-8", "grün", "iso-8859-1", "text/plain; charset=utf-8")]
+    [InlineData("Line 3: The row is not valid UTF-8", "name\nrot\ngrün\n", "iso-8859-1", "text/csv; header=present")]
     [InlineData("not valid in the encoding", "grün", "iso-8859-1", "text/plain; charset=us-ascii")]
     public async Task What_would_be_misread_is_refused_with_its_cause(
         string cause,

@@ -125,7 +125,7 @@ internal static class RecordRoutes
             "One record per line: "
                 + "the line itself, or with application/x-ndjson an object with key, value, headers, timestamp and partition."
         );
-        var key = new ApiParameter("key", "query", "With text/csv; header=present: the key column.");
+        var key = new ApiParameter("key", "query", "With text/csv: the key column. It implies header=present.");
         var resume = new ApiParameter(
             "resume",
             "query",

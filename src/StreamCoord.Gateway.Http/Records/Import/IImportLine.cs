@@ -9,11 +9,4 @@ internal interface IImportLine
     /// <exception cref="LineException">The line is not a valid record.</exception>
     /// <exception cref="RequestException">An earlier append failed.</exception>
     ValueTask TakeAsync(ReadOnlyMemory<byte> line, long timestampMs);
-
-    /// <summary>Whether a bare CR ends a line in a text without any LF. True for formats whose lines cannot contain CR.</summary>
-    bool MayEndInReturns => false;
-
-    /// <summary>Called after the last line.</summary>
-    /// <exception cref="LineException">The input ends in the middle of a record.</exception>
-    void End() { }
 }

@@ -5,36 +5,17 @@ namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>The line format of an import, derived from its content type. Immutable.</summary>
 /// <param name="Kind">The line format.</param>
-/// <param name="Charset">The encoding that the client declares; null for none.</param>
-internal sealed record ImportFormat(ImportKind Kind, string? Charset)
+/// <param name="Encoding">The encoding that the client declares; null for none.</param>
+/// <param name="KeyColumn">The CSV column that has the keys; null for records without a key.</param>
+internal sealed record ImportFormat(ImportKind Kind, Encoding? Encoding, string? KeyColumn)
 {
-    /// <summary>Whether the client declared UTF-8.</summary>
-    public bool IsDeclaredUtf8 => Charset is not null && Encoding is null;
-
-    /// <summary>The declared encoding, which throws on invalid bytes. Null for UTF-8 or if none is declared.</summary>
-    /// <exception cref="RequestException">There is no such encoding: 415.</exception>
-    public Encoding? Encoding =>
-        Charset is null
-        || Charset.Equals("utf-8", StringComparison.OrdinalIgnoreCase)
-        || Charset.Equals("utf8", StringComparison.OrdinalIgnoreCase)
-            ? null
-            : TextEncodings.Find(Charset)
-                ?? throw new RequestException(
-                    GatewayErrors.UnsupportedMediaType(
-                        $"Unknown character encoding '{Charset}'. "
-                            + $"Specify one such as utf-8, utf-16, iso-8859-1 or windows-1252, or convert the text to UTF-8."
-                    )
-                );
-
     /// <summary>
     /// Parses a content type. Unknown types are treated as text, because clients such as curl send none or a form type by default.
     /// </summary>
-    public static ImportFormat Of(string? contentType)
+    /// <exception cref="RequestException">A parameter is invalid, or a key column is named for another format than CSV.</exception>
+    public static ImportFormat Of(string? contentType, string? keyColumn)
     {
-        if (!MediaTypeHeaderValue.TryParse(contentType, out MediaTypeHeaderValue? type))
-        {
-            return new ImportFormat(ImportKind.Text, null);
-        }
+        MediaTypeHeaderValue type = MediaTypeHeaderValue.TryParse(contentType, out MediaTypeHeaderValue? given) ? given : new("text/plain");
         ImportKind kind = type
             .SubType.Value?.ToLowerInvariant()
             .Replace("x-", "", StringComparison.Ordinal)
@@ -42,9 +23,40 @@ internal sealed record ImportFormat(ImportKind Kind, string? Charset)
         {
             "ndjson" or "jsonl" or "jsonlines" => ImportKind.Json,
             "octetstream" => ImportKind.Bytes,
-            "csv" when type.Parameters.Any(parameter => parameter.Name == "header" && parameter.Value == "present") => ImportKind.Csv,
+            "csv" when HasHeaderRow(type) ?? keyColumn is not null => ImportKind.Csv,
             _ => ImportKind.Text,
         };
-        return new ImportFormat(kind, kind == ImportKind.Bytes ? null : HeaderUtilities.RemoveQuotes(type.Charset).Value);
+        if (keyColumn is not null && kind != ImportKind.Csv)
+        {
+            RequestException.Throw(
+                GatewayErrors.InvalidRequest(
+                    $"The key column '{keyColumn}' needs CSV with a header row. "
+                        + "Import the file with the content type text/csv; header=present, or with --csv."
+                )
+            );
+        }
+        return new ImportFormat(kind, kind == ImportKind.Bytes ? null : EncodingOf(type), keyColumn);
     }
+
+    private static bool? HasHeaderRow(MediaTypeHeaderValue type) =>
+        NameValueHeaderValue.Find(type.Parameters, "header")?.GetUnescapedValue().ToString().ToLowerInvariant() switch
+        {
+            null => null,
+            "present" => true,
+            "absent" => false,
+            var other => throw new RequestException(
+                GatewayErrors.UnsupportedMediaType($"The content type has header={other}: expected header=present or header=absent.")
+            ),
+        };
+
+    private static Encoding? EncodingOf(MediaTypeHeaderValue type) =>
+        HeaderUtilities.RemoveQuotes(type.Charset).Value is not { } charset
+            ? null
+            : StrictText.FindEncoding(charset)
+                ?? throw new RequestException(
+                    GatewayErrors.UnsupportedMediaType(
+                        $"Unknown character encoding '{charset}'. "
+                            + $"Specify one such as utf-8, utf-16, iso-8859-1 or windows-1252, or convert the text to UTF-8."
+                    )
+                );
 }

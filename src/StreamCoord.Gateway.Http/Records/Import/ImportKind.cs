@@ -9,7 +9,7 @@ internal enum ImportKind
     /// <summary>A JSON object: a whole record.</summary>
     Json,
 
-    /// <summary>A CSV row, or part of one: the columns of the record's value.</summary>
+    /// <summary>A CSV row: the columns of the record's value.</summary>
     Csv,
 
     /// <summary>Raw bytes up to a line feed: the record's value.</summary>

@@ -53,8 +53,8 @@ internal sealed class ImportProgress
     /// <summary>Advances to the next line.</summary>
     public void EndLine() => Line++;
 
-    /// <summary>Rewinds to the first line of a multi-line record that cannot be appended.</summary>
-    public void BackTo(long line) => Line = line;
+    /// <summary>Sets the current line, for a format whose records may have several.</summary>
+    public void MoveTo(long line) => Line = line;
 
     /// <summary>Whether the line being read is still to be appended.</summary>
     /// <param name="partition">The record's partition, or null for any.</param>

@@ -11,21 +11,8 @@ namespace StreamCoord.Gateway.Http.Records;
 /// <param name="lines">Receives the lines.</param>
 /// <param name="progress">Counts the lines.</param>
 /// <param name="keepsCarriageReturns">Whether a CR before the LF is part of the line.</param>
-/// <param name="batches">Flushed when the input pauses, as with interactive input.</param>
-/// <param name="memory">The import's memory reservation.</param>
-/// <param name="time">The clock.</param>
-internal sealed class ImportReader(
-    ImportTarget target,
-    IImportLine lines,
-    ImportProgress progress,
-    bool keepsCarriageReturns,
-    ImportBatches batches,
-    ImportMemory memory,
-    TimeProvider time
-) : IDisposable
+internal sealed class ImportReader(ImportTarget target, IImportLine lines, ImportProgress progress, bool keepsCarriageReturns) : IDisposable
 {
-    private static readonly TimeSpan Linger = TimeSpan.FromMilliseconds(200);
-
     private const byte LineFeed = (byte)'\n';
     private const byte CarriageReturn = (byte)'\r';
 
@@ -35,15 +22,14 @@ internal sealed class ImportReader(
     private bool _hasBegun;
 
     /// <summary>Reads to the end.</summary>
-    public async Task ReadAsync(PipeReader input, CancellationToken stop)
+    public async Task ReadAsync(ImportBody input, CancellationToken stop)
     {
         while (true)
         {
-            ReadResult result = await ReadSomeAsync(input, stop);
-            long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+            ReadResult result = await input.ReadAsync(stop);
+            long nowMs = input.ReadAtMs;
             try
             {
-                await memory.EnsureAsync(result.Buffer.Length, stop);
                 foreach (ReadOnlyMemory<byte> segment in result.Buffer)
                 {
                     await TakeSegmentAsync(segment, nowMs);
@@ -64,37 +50,6 @@ internal sealed class ImportReader(
 
     /// <inheritdoc/>
     public void Dispose() => _begun.Dispose();
-
-    private async ValueTask<ReadResult> ReadSomeAsync(PipeReader input, CancellationToken stop)
-    {
-        ValueTask<ReadResult> reading = memory.ReadAsync(input, stop);
-        if (reading.IsCompleted || !batches.HasUnsent)
-        {
-            return await reading;
-        }
-        Task<ReadResult> pending = reading.AsTask();
-        await ((Task)pending).WaitAsync(Linger, time, stop).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        if (!pending.IsCompleted)
-        {
-            await SendMeanwhileAsync(input, pending);
-        }
-        return await pending;
-    }
-
-    private async Task SendMeanwhileAsync(PipeReader input, Task<ReadResult> pending)
-    {
-        try
-        {
-            await batches.SendAsync();
-        }
-        catch
-        {
-            // The pending read would block any other reader of the body.
-            input.CancelPendingRead();
-            input.AdvanceTo((await pending).Buffer.End);
-            throw;
-        }
-    }
 
     private async ValueTask TakeSegmentAsync(ReadOnlyMemory<byte> segment, long nowMs)
     {
@@ -136,20 +91,10 @@ internal sealed class ImportReader(
         if (_hasBegun)
         {
             ReadOnlyMemory<byte> text = WithoutReturn(_begun.WrittenMemory);
-            if (progress.Line == 1 && lines.MayEndInReturns)
-            {
-                for (int length = text.Span.IndexOf(CarriageReturn); length >= 0; length = text.Span.IndexOf(CarriageReturn))
-                {
-                    await lines.TakeAsync(text[..length], nowMs);
-                    progress.EndLine();
-                    text = text[(length + 1)..];
-                }
-            }
             RequireLineFeeds(text.Span);
             await lines.TakeAsync(text, nowMs);
             progress.EndLine();
         }
-        lines.End();
     }
 
     private ReadOnlyMemory<byte> WithoutReturn(ReadOnlyMemory<byte> line) =>

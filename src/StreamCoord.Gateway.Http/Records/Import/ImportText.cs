@@ -21,25 +21,29 @@ internal static class ImportText
         {
             return body;
         }
-        Encoding? declared = format.Encoding;
         ReadResult read = await body.ReadAtLeastAsync(StartBytes, stop);
         byte[] start = read.Buffer.Slice(0, Math.Min(StartBytes, read.Buffer.Length)).ToArray();
-        (Encoding? encoding, int markBytes) = TextEncodings.OfMark(start);
-        body.AdvanceTo(read.Buffer.GetPosition(markBytes));
-        if (markBytes == 0)
+        Encoding? marked = FindMarkedEncoding(start);
+        body.AdvanceTo(read.Buffer.GetPosition(marked?.Preamble.Length ?? 0));
+        Encoding? encoding = marked ?? format.Encoding;
+        if (encoding is null && ProblemOf(start) is { } problem)
         {
-            encoding = declared;
-            if (format.Charset is null && ProblemOf(start) is { } problem)
-            {
-                RequestException.Throw(GatewayErrors.InvalidRequest(problem));
-            }
+            RequestException.Throw(GatewayErrors.InvalidRequest(problem));
         }
-        return encoding is null
+        return encoding is null or UTF8Encoding
             ? body
             : PipeReader.Create(
                 Encoding.CreateTranscodingStream(body.AsStream(leaveOpen: true), encoding, Encoding.UTF8),
                 new StreamPipeReaderOptions(bufferSize: BufferBytes)
             );
+    }
+
+    // Records are stored as UTF-8, so a reader would decode most bodies only for them to be encoded again. It gets just the first bytes.
+    private static Encoding? FindMarkedEncoding(byte[] start)
+    {
+        using StreamReader reader = StrictText.Open(new MemoryStream(start), Encoding.Latin1);
+        reader.Peek();
+        return reader.CurrentEncoding.Preamble.IsEmpty ? null : StrictText.FindEncoding(reader.CurrentEncoding.WebName);
     }
 
     private static string? ProblemOf(ReadOnlySpan<byte> start) =>

@@ -25,7 +25,7 @@ internal sealed class RecordImportResource(
     public async Task PutAsync(HttpContext context)
     {
         string topic = RequestParameters.WritableTopic(context);
-        ImportFormat format = ImportFormat.Of(context.Request.ContentType);
+        ImportFormat format = ImportFormat.Of(context.Request.ContentType, RequestParameters.Query(context, "key"));
         PipeReader text = await ImportText.OpenAsync(context.Request.BodyReader, format, context.RequestAborted);
         try
         {
@@ -73,18 +73,10 @@ internal sealed class RecordImportResource(
         // Rotate the first partition, so that small imports are also spread across partitions.
         int firstLane = (int)((Interlocked.Increment(ref _importCount) - 1) % (uint)target.PartitionCount);
         using var batches = new ImportBatches(target, lanes, firstLane, progress);
-        IImportLine lines = format.Kind switch
-        {
-            ImportKind.Json => new JsonLine(target, batches, progress),
-            ImportKind.Csv => new CsvLine(target, batches, progress, RequestParameters.Query(context, "key")),
-            _ => new TextLine(target, batches, progress, format.IsDeclaredUtf8),
-        };
-        using var owned = lines as IDisposable;
         using var memory = new ImportMemory(requests, target, time);
-        using var reader = new ImportReader(target, lines, progress, format.Kind == ImportKind.Bytes, batches, memory, time);
         try
         {
-            await reader.ReadAsync(text, context.RequestAborted);
+            await ReadAsync(new ImportBody(text, batches, memory, time), format, target, batches, progress, context.RequestAborted);
             await batches.FinishAsync();
         }
         catch (Exception exception) when (ErrorOf(exception, progress) is { } error)
@@ -102,6 +94,30 @@ internal sealed class RecordImportResource(
             return;
         }
         await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => WriteResult(writer, lanes));
+    }
+
+    private static async Task ReadAsync(
+        ImportBody body,
+        ImportFormat format,
+        ImportTarget target,
+        ImportBatches batches,
+        ImportProgress progress,
+        CancellationToken stop
+    )
+    {
+        if (format.Kind == ImportKind.Csv)
+        {
+            using var table = new CsvImport(body, target, batches, progress);
+            await table.ReadAsync(format.KeyColumn, stop);
+            return;
+        }
+        IImportLine lines =
+            format.Kind == ImportKind.Json
+                ? new JsonLine(target, batches, progress)
+                : new TextLine(target, batches, progress, format.Encoding is UTF8Encoding);
+        using var owned = lines as IDisposable;
+        using var reader = new ImportReader(target, lines, progress, format.Kind == ImportKind.Bytes);
+        await reader.ReadAsync(body, stop);
     }
 
     /// <summary>
@@ -125,7 +141,7 @@ internal sealed class RecordImportResource(
         {
             LineException ofLine => ImportErrors.AtLine(ofLine.Error, progress.Line),
             DecoderFallbackException => GatewayErrors.InvalidRequest(
-                "The text is not valid in the encoding declared by its content type or byte order mark."
+                $"Line {progress.Line} or a later one is not valid in the encoding declared by the content type or byte order mark."
             ),
             _ => FailureTranslation.Expected(exception),
         };
