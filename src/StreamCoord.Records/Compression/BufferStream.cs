@@ -3,7 +3,7 @@ using System.Buffers;
 namespace StreamCoord.Records.Compression;
 
 /// <summary>A write-only stream that appends to a buffer it does not own.</summary>
-internal sealed class BufferStream(IBufferWriter<byte> output) : Stream
+internal class BufferStream(IBufferWriter<byte> output) : Stream
 {
     public override bool CanRead => false;
 

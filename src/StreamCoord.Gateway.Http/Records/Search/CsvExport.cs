@@ -3,20 +3,37 @@ using System.Buffers.Text;
 using System.Globalization;
 using System.Text;
 using System.Text.Json;
+using CsvHelper;
 using StreamCoord.Records;
+using StreamCoord.Records.Compression;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>Writes records as CSV (RFC 4180). Text that a spreadsheet would evaluate gets a leading apostrophe.</summary>
-/// <param name="output">Receives the rows.</param>
-/// <param name="sendAsync">Called after each piece of a cell, so that a large value is not buffered.</param>
+/// <param name="download">Receives the rows.</param>
 /// <param name="decoder">If set, keys and values are written in their readable form.</param>
-internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> sendAsync, RecordDecoder? decoder)
+internal sealed class CsvExport(Download download, RecordDecoder? decoder) : IDisposable
 {
-    // A multiple of 3, so that only the last piece of base64 is padded.
-    private const int PieceBytes = 48 * 1024;
     private const int FieldsMax = 500;
 
+    private static readonly string[] Columns =
+    [
+        "topic",
+        "partition",
+        "offset",
+        "timestamp",
+        "key",
+        "key_base64",
+        "value",
+        "value_base64",
+        "headers",
+    ];
+
+    // Without a byte order mark, Excel does not read UTF-8.
+    private readonly CsvWriter _csv = CsvWriter.Create(
+        new PieceStream(download),
+        new CsvWriterOptions { WriteByteOrderMark = decoder is { IsReadable: true } }
+    );
     private readonly ArrayBufferWriter<byte> _headers = new();
 
     // The fields of the value that have a column of their own. Null until the header row is written.
@@ -24,8 +41,14 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
 
     private bool IsForSpreadsheet => decoder is { IsReadable: true };
 
-    /// <summary>Writes the header row of an export without records.</summary>
-    public Task EndAsync() => _fields is null ? BeginAsync([]) : Task.CompletedTask;
+    /// <summary>Passes the remaining rows to the download. An export without records gets its header row.</summary>
+    public async Task EndAsync()
+    {
+        await (_fields is null ? BeginAsync([]) : Task.CompletedTask);
+        await _csv.FlushAsync();
+    }
+
+    public void Dispose() => _csv.Dispose();
 
     public async ValueTask WriteAsync(TopicPartition partition, RecordSlice record, string? transaction)
     {
@@ -35,11 +58,13 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
         {
             await BeginAsync(IsForSpreadsheet ? FindFields(partition.Topic, value) : []);
         }
-        await WriteCellAsync(Encoding.UTF8.GetBytes(partition.Topic), isText: true);
-        Encoding.UTF8.GetBytes(FormattableString.Invariant($",{partition.Partition},{record.Offset},{record.TimestampMs},"), output);
-        await WriteTextOrBase64Async(ReadableOf(record.Key, key));
-        await WriteTextOrBase64Async(ReadableOf(record.Value, value));
-        await WriteCellAsync(HeadersOf(record, transaction), isText: true);
+        WriteText(Encoding.UTF8.GetBytes(partition.Topic));
+        _csv.WriteField(partition.Partition);
+        _csv.WriteField(record.Offset);
+        _csv.WriteField(record.TimestampMs);
+        WriteTextOrBase64(ReadableOf(record.Key, key));
+        WriteTextOrBase64(ReadableOf(record.Value, value));
+        WriteText(HeadersOf(record, transaction).Span);
         string? problem = transaction is null ? value?.Problem ?? key?.Problem : $"Its transaction is {transaction}.";
         await EndRowAsync(IsForSpreadsheet ? [TimeOf(record.TimestampMs), problem, .. FieldsOf(value)] : []);
     }
@@ -64,9 +89,7 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
     private async Task BeginAsync(IEnumerable<string> fields)
     {
         _fields = [.. fields.Take(FieldsMax)];
-        // Without a byte order mark, Excel does not read UTF-8.
-        output.Write(IsForSpreadsheet ? Encoding.UTF8.Preamble : []);
-        output.Write("topic,partition,offset,timestamp,key,key_base64,value,value_base64,headers"u8);
+        Array.ForEach(Columns, _csv.WriteField);
         await EndRowAsync(IsForSpreadsheet ? ["time", "problem", .. _fields.Select(name => $"value.{name}")] : []);
     }
 
@@ -91,14 +114,13 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
         );
     }
 
-    private async ValueTask EndRowAsync(string?[] cells)
+    private ValueTask EndRowAsync(string?[] cells)
     {
         foreach (string? cell in cells)
         {
-            output.Write(","u8);
-            await WriteCellAsync(Encoding.UTF8.GetBytes(cell?.Replace('\0', '\uFFFD') ?? ""), isText: true);
+            WriteText(Encoding.UTF8.GetBytes(cell?.Replace('\0', '\uFFFD') ?? ""));
         }
-        output.Write("\r\n"u8);
+        return _csv.EndRecordAsync();
     }
 
     // A negative number is no formula, and could not be added up with an apostrophe.
@@ -107,7 +129,7 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
         && Utf8Parser.TryParse(text, out double _, out int length)
         && length == text.Length;
 
-    // Spreadsheets skip leading white space, and some accept the full-width forms of the signs.
+    // Spreadsheets skip leading white space, and some accept the full-width forms of the signs. CsvHelper's own check knows only ASCII.
     private static bool IsFormula(ReadOnlySpan<byte> text)
     {
         Rune.DecodeFromUtf8(text.TrimStart((byte)' '), out Rune first, out _);
@@ -127,41 +149,50 @@ internal sealed class CsvExport(IBufferWriter<byte> output, Func<ValueTask> send
         return _headers.WrittenMemory;
     }
 
-    private async ValueTask WriteTextOrBase64Async(ReadOnlyMemory<byte>? bytes)
+    // A missing part has two cells without quotes, which tells it from an empty one.
+    private void WriteTextOrBase64(ReadOnlyMemory<byte>? bytes)
     {
-        bool isText = ByteFormats.IsText(bytes.GetValueOrDefault().Span);
-        output.Write(isText ? ""u8 : ","u8);
-        if (bytes is { } present)
+        if (bytes is { } binary && !ByteFormats.IsText(binary.Span))
         {
-            await WriteCellAsync(present, isText);
-        }
-        output.Write(isText ? ",,"u8 : ","u8);
-    }
-
-    private async ValueTask WriteCellAsync(ReadOnlyMemory<byte> bytes, bool isText)
-    {
-        bool isFormula = isText ? IsFormula(bytes.Span) && !IsNumber(bytes.Span) : Convert.ToBase64String(bytes.Span[..1]).StartsWith('+');
-        output.Write(isFormula ? "\"'"u8 : "\""u8);
-        for (int at = 0; at < bytes.Length; at += PieceBytes)
-        {
-            WritePiece(bytes.Span.Slice(at, Math.Min(PieceBytes, bytes.Length - at)), isText);
-            await sendAsync();
-        }
-        output.Write("\""u8);
-    }
-
-    private void WritePiece(ReadOnlySpan<byte> piece, bool isText)
-    {
-        if (!isText)
-        {
-            Base64.EncodeToUtf8(piece, output.GetSpan(Base64.GetMaxEncodedToUtf8Length(piece.Length)), out _, out int written);
-            output.Advance(written);
+            string base64 = Convert.ToBase64String(binary.Span);
+            _csv.WriteField("");
+            _csv.WriteField(base64.StartsWith('+') ? $"'{base64}" : base64, CsvQuoting.Always);
             return;
         }
-        foreach (Range part in piece.Split((byte)'"'))
+        if (bytes is { } text)
         {
-            output.Write(part.Start.Value == 0 ? ""u8 : "\"\""u8);
-            output.Write(piece[part]);
+            WriteText(text.Span);
+        }
+        else
+        {
+            _csv.WriteField("");
+        }
+        _csv.WriteField("");
+    }
+
+    private void WriteText(ReadOnlySpan<byte> text)
+    {
+        bool isFormula = IsFormula(text) && !IsNumber(text);
+
+        // Text is always quoted, which CsvHelper can force only for a string. Text with a quote, such as JSON, is quoted anyway.
+        if (!isFormula && text.Contains((byte)'"'))
+        {
+            _csv.WriteField(text);
+            return;
+        }
+        _csv.WriteField((isFormula ? "'" : "") + Encoding.UTF8.GetString(text), CsvQuoting.Always);
+    }
+
+    /// <summary>Sends a large row in pieces, so that the response does not buffer it again.</summary>
+    private sealed class PieceStream(Download target) : BufferStream(target.Buffer)
+    {
+        public override async ValueTask WriteAsync(ReadOnlyMemory<byte> buffer, CancellationToken cancellationToken = default)
+        {
+            for (int at = 0; at < buffer.Length; at += Download.PieceBytes)
+            {
+                Write(buffer.Span.Slice(at, Math.Min(Download.PieceBytes, buffer.Length - at)));
+                await target.SendIfLargeAsync();
+            }
         }
     }
 }

@@ -40,7 +40,7 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
 
     private static async Task WriteCsvAsync(RecordScan scan, Download download, RecordDecoder? decoder)
     {
-        var csv = new CsvExport(download.Buffer, download.SendIfLargeAsync, decoder is null ? null : scan.Decoder);
+        using var csv = new CsvExport(download, decoder is null ? null : scan.Decoder);
         while (!scan.IsComplete)
         {
             await scan.StepAsync(async record =>
