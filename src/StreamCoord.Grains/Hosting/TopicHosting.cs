@@ -69,6 +69,9 @@ public static class TopicHosting
         silo.Services.AddSingleton<ITopicRule, GuardTopicRule>();
         silo.Services.AddSingleton<DeletedTopicStore>().AddSingleton<DeletedTopicCache>().AddSingleton<DeletionSteps>();
         silo.Services.AddSingleton<TopicRemoval>().AddSingleton<TopicReturn>();
+        silo.Services.AddSingleton<TopicViews>().AddSingleton<TopicLoader>().AddSingleton<TopicChecks>().AddSingleton<ConfigNotifier>();
+        silo.Services.AddSingleton<TopicCreation>().AddSingleton<TopicGrowth>().AddSingleton<TopicConfiguration>();
+        silo.Services.AddSingleton<TopicReassignment>().AddSingleton<TopicDeletion>().AddSingleton<TopicUndeletion>();
         silo.Services.AddSingleton<ReplicaMoves>();
         silo.Services.AddSingleton<PinnedPartitions>().AddSingleton<FactorOrigins>();
         foreach (IFeature feature in BrokerFeatures.All)
