@@ -1,7 +1,9 @@
+using System.Buffers;
 using System.Net;
 using System.Net.Http.Headers;
 using System.Text;
-using System.Text.Json.Nodes;
+using System.Text.Encodings.Web;
+using System.Text.Json;
 
 namespace StreamCoord.Cli.Http;
 
@@ -73,38 +75,27 @@ internal sealed class LineContent : HttpContent
     private async Task WriteObjectsAsync(Stream stream)
     {
         using var reader = new InputLines(_input, _options.Encoding);
-        await using var writer = new StreamWriter(stream, new UTF8Encoding(false), BufferBytes, leaveOpen: true);
-        var headers = _options
-            .Headers.Select(header => (name: header.Key, value: Convert.ToBase64String(Encoding.UTF8.GetBytes(header.Value))))
-            .ToArray();
+        var buffer = new ArrayBufferWriter<byte>(BufferBytes);
+        await using var json = new Utf8JsonWriter(buffer, new() { Encoder = JavaScriptEncoder.UnsafeRelaxedJsonEscaping });
         long total = 0;
         while (await ReadLineAsync(reader) is { } line)
         {
-            if (_options.Skips(line))
-            {
-                // The gateway skips the blank line but counts it.
-                await writer.WriteLineAsync();
-                continue;
-            }
-            JsonObject? record = RecordOf(line);
-            if (record is null)
+            // A skipped line is sent blank, so that the gateway counts it.
+            if (!_options.Skips(line) && !TryWriteRecord(json, line))
             {
                 Problem = $"Line {reader.Number}: Missing key separator '{_options.KeySeparator}' in '{line}'.";
                 break;
             }
-            if (headers.Length > 0)
+            buffer.Write("\n"u8);
+            if (buffer.WrittenCount >= BufferBytes)
             {
-                record["headers"] = new JsonArray([
-                    .. headers.Select(header => new JsonObject { ["name"] = header.name, ["value_base64"] = header.value }),
-                ]);
+                await stream.WriteAsync(buffer.WrittenMemory);
+                buffer.ResetWrittenCount();
             }
-            await writer.WriteLineAsync(Invocation.Write(record));
             _progress(total += line.Length + 1);
         }
-        if (Problem is not null)
-        {
-            await writer.WriteLineAsync("refused");
-        }
+        buffer.Write(Problem is null ? [] : "refused\n"u8);
+        await stream.WriteAsync(buffer.WrittenMemory);
     }
 
     private async ValueTask<string?> ReadLineAsync(InputLines reader)
@@ -120,15 +111,34 @@ internal sealed class LineContent : HttpContent
         }
     }
 
-    private JsonObject? RecordOf(string line)
+    private bool TryWriteRecord(Utf8JsonWriter json, string line)
     {
-        if (_options.KeySeparator is not { } separator)
+        string?[] parts = _options.KeySeparator is { } separator ? SplitAt(line, separator) : [_options.Key, line];
+        if (parts is not [var key, var value])
         {
-            return new JsonObject { ["key"] = _options.Key, ["value"] = ValueOf(line) };
+            return false;
         }
-        int at = line.IndexOf(separator, StringComparison.Ordinal);
-        return at < 0 ? null : new JsonObject { ["key"] = line[..at], ["value"] = ValueOf(line[(at + separator.Length)..]) };
+        json.Reset();
+        json.WriteStartObject();
+        json.WriteString("key", key);
+        json.WriteString("value", value == _options.NullMarker ? null : value);
+        if (_options.Headers.Count > 0)
+        {
+            json.WriteStartArray("headers");
+            foreach ((string name, string text) in _options.Headers)
+            {
+                json.WriteStartObject();
+                json.WriteString("name", name);
+                json.WriteBase64String("value_base64", Encoding.UTF8.GetBytes(text));
+                json.WriteEndObject();
+            }
+            json.WriteEndArray();
+        }
+        json.WriteEndObject();
+        json.Flush();
+        return true;
     }
 
-    private string? ValueOf(string text) => text == _options.NullMarker ? null : text;
+    private static string?[] SplitAt(string line, string separator) =>
+        line.IndexOf(separator, StringComparison.Ordinal) is >= 0 and var at ? [line[..at], line[(at + separator.Length)..]] : [];
 }
