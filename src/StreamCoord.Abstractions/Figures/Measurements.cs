@@ -27,7 +27,6 @@ public sealed record LogFigures(
 );
 
 /// <summary>A node's disk space, and the open transactions that it coordinates.</summary>
-/// <remarks>The previous release sends members with the ids 2 and 4, so they cannot be used again yet.</remarks>
 [GenerateSerializer, Immutable, Alias("StreamCoord.NodeHealth")]
 public sealed record NodeHealth(
     [property: Id(0)] long? DiskFreeBytes,
@@ -35,6 +34,13 @@ public sealed record NodeHealth(
     [property: Id(3)] IReadOnlyList<TransactionAge> Transactions
 )
 {
+    /// <summary>Only the previous release sets these two. Orleans sends a string once, so its problems can refer to them.</summary>
+    [Id(2)]
+    internal string? DatabaseOutage { get; init; }
+
+    [Id(4)]
+    internal IReadOnlyList<string>? Problems { get; init; }
+
     /// <summary>The version of StreamCoord that the node runs.</summary>
     [Id(5)]
     public string? Version { get; init; }

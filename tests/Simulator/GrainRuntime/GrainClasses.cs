@@ -13,7 +13,6 @@ using Orleans.Serialization.Serializers;
 using Orleans.Serialization.TypeSystem;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
-using StreamCoord.Grains.Hosting;
 
 namespace StreamCoord.Simulator.GrainRuntime;
 

@@ -5,13 +5,12 @@ namespace StreamCoord.Simulator.Kafka;
 /// <summary>The requests of a queue whose group, topic and only member have the same name.</summary>
 internal static class QueueRequests
 {
-    // The first use waits for the capabilities of all silos.
     public static Task ConfigureQueueAsync(this KafkaClient client, string name, string setting, string value) =>
         client.AskAsync<IncrementalAlterConfigsResponse>(
             Route.AnyBroker,
             Requests.Configure(Requests.GroupResource, name, setting, value),
             1,
-            each => Requests.Retrying(each.Responses[0].ErrorCode, ErrorCode.InvalidConfig)
+            each => Requests.Retrying(each.Responses[0].ErrorCode)
         );
 
     /// <summary>Begins a share session, and returns the offsets of up to two jobs of partition 0.</summary>

@@ -36,12 +36,12 @@ internal static class Requests
             ReplicationFactor = (short)setup.ReplicationFactor,
             Configs = [.. all.Select(config => new CreateTopicsRequest.CreatableTopicConfig { Name = config.Name, Value = config.Value })],
         };
-        // These two mean that silos are away: too few run, or their capabilities are not known yet.
+        // Too few silos may be running.
         return client.AskAsync<CreateTopicsResponse>(
             Route.AnyBroker,
             new CreateTopicsRequest { Topics = [wanted] },
             7,
-            response => Retrying(response.Topics[0].ErrorCode, ErrorCode.InvalidReplicationFactor, ErrorCode.InvalidConfig),
+            response => Retrying(response.Topics[0].ErrorCode, ErrorCode.InvalidReplicationFactor),
             ErrorCode.TopicAlreadyExists
         );
     }
@@ -49,7 +49,7 @@ internal static class Requests
     /// <summary>Has a topic created as a producer does, by asking for it.</summary>
     public static Task AutoCreateTopicAsync(this KafkaClient client, string topic) =>
         client.AskAsync<MetadataResponse>(Route.AnyBroker, Describe(topic, mayCreate: true), 12, response =>
-            Retrying(response.Topics[0].ErrorCode, ErrorCode.InvalidReplicationFactor, ErrorCode.InvalidConfig)
+            Retrying(response.Topics[0].ErrorCode, ErrorCode.InvalidReplicationFactor)
         );
 
     public static MetadataRequest Describe(string topic, bool mayCreate = false) =>

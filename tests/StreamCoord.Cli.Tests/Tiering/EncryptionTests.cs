@@ -74,7 +74,6 @@ public sealed class EncryptionTests : IDisposable
         (string unused, string first) = (await AddKeyAsync(Keys), await AddKeyAsync(Keys));
         await using Site site = await StartAsync(Keys);
         await UploadAsync(site, Secret, 2);
-        Assert.Contains("streamcoord-encryption", await site.RunAsync("znodes ls /streamcoord/capabilities/in-use"));
         Assert.Contains("needs a newer version", await File.ReadAllTextAsync(_files.Combine("data/tier"), Stop));
 
         string second = await AddKeyAsync(Keys);

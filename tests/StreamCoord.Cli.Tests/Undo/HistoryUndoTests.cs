@@ -1,11 +1,9 @@
 using System.Reflection;
-using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Events;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
 using StreamCoord.TestSupport;
-using StreamCoord.Topics;
 
 namespace StreamCoord.Cli.Tests.Undo;
 

@@ -1,10 +1,14 @@
+using System.Collections.Immutable;
+using System.Net;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
+using Orleans.Metadata;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Tests.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Groups;
+using StreamCoord.Replication;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -18,7 +22,7 @@ public sealed class ClusterVersionTests
     // An older silo would ignore a new setting. So storing one must call ClusterVersion.RequireAsync, before these numbers are raised.
     [Fact]
     public void TheStoredSettings_AreThoseThatTheOldestVersionKnows() =>
-        Assert.Equal((51, 30), (TopicConfigs.All.Count(), new GroupConfigs(new()).All.Count()));
+        Assert.Equal((51, 30), (TopicConfigs.All.Count, new GroupConfigs(new()).All.Count));
 
     [Fact]
     public async Task TheVersion_RisesAtTheFirstUse_AndOnlyIfNoSiloIsOlder()
@@ -66,6 +70,22 @@ public sealed class ClusterVersionTests
         await silo.CreateTopicAsync("t");
     }
 
+    [Theory]
+    [InlineData("streamcoord-undo", true)]
+    [InlineData("streamcoord-full-queues", false)]
+    [InlineData(ClusterVersion.Property, false)]
+    public async Task ASilo_DoesNotStart_BesideOneFromBeforeTheLastRelease(string announced, bool isTooOld)
+    {
+        await using TreeSilo silo = await StartAsync();
+        var neighbour = new Neighbour(silo.Services, announced);
+        var version = ActivatorUtilities.CreateInstance<ClusterVersion>(silo.Services, neighbour, neighbour);
+
+        Exception? refusal = await Record.ExceptionAsync(version.JoinAsync);
+
+        Assert.Equal(isTooOld ? typeof(WrongVersionException) : null, refusal?.GetType());
+        Assert.Equal(isTooOld ? ["silo-too-old 77"] : [], version.Problems.Select(problem => $"{problem.Kind.Name} {problem.Subject}"));
+    }
+
     private static async Task<TreeSilo> StartAsync()
     {
         TreeSilo silo = await GroupSilo.StartAsync();
@@ -75,4 +95,43 @@ public sealed class ClusterVersionTests
 
     private static Task<ZNodeReply> WriteAsync(TreeSilo silo, string path, int version) =>
         silo.MustAsync(new SetDataOperation(path, Encoding.UTF8.GetBytes($"{version}")), ZNodeCaller.Service);
+
+    /// <summary>Shows a silo one more node, whose manifest has a single property.</summary>
+    private sealed class Neighbour(IServiceProvider silo, string announced) : IClusterNodes, IClusterManifestProvider
+    {
+        private static readonly SiloAddress Address = SiloAddress.New(IPAddress.Loopback, 1, 1);
+
+        public event Action? Changed
+        {
+            add { }
+            remove { }
+        }
+
+        public NodeId Self => silo.GetRequiredService<IClusterNodes>().Self;
+
+        public IReadOnlySet<ReplicaId> Alive { get; } = new HashSet<ReplicaId> { new(new NodeId(77), default) };
+
+        public bool IsSettled => true;
+
+        public GrainManifest LocalGrainManifest => silo.GetRequiredService<IClusterManifestProvider>().LocalGrainManifest;
+
+        public ClusterManifest Current
+        {
+            get
+            {
+                var properties = new GrainProperties(
+                    ImmutableDictionary.Create<string, string>(StringComparer.Ordinal).Add(announced, "2")
+                );
+                var manifest = new GrainManifest(
+                    LocalGrainManifest.Grains.SetItem(NodeConfigsGrain.Type, properties),
+                    LocalGrainManifest.Interfaces
+                );
+                return new(MajorMinorVersion.Zero, ImmutableDictionary<SiloAddress, GrainManifest>.Empty.Add(Address, manifest));
+            }
+        }
+
+        public IAsyncEnumerable<ClusterManifest> Updates => AsyncEnumerable.Empty<ClusterManifest>();
+
+        public SiloAddress? Find(NodeId node) => Address;
+    }
 }

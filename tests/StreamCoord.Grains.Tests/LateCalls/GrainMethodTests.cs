@@ -18,7 +18,7 @@ public sealed class GrainMethodTests
         ["It names the zxid of the mirror's state."] = "IMirrorTaskGrain",
         ["Its sender ends the connection if the response is missing, and the connection's silo refuses a copy."] = "IZNodeClientGrain",
         ["It names the id of a topic, a backup or a copy."] =
-            "IDeadLetterGrain ISharePartitionGrain.Change ILedRestoreGrain INodeTierReplicasGrain "
+            "IDeadLetterGrain ISharePartitionGrain.Change ILedRestoreGrain IBackupNodeGrain.KeepMaintenanceAway INodeTierReplicasGrain "
             + "IBackupNeedsGrain IBackupUploadGrain ITreeCopyGrain.Copy",
         ["It fences the producer, whose next request fails with that error."] = "ITransactionGrain.InitProducer",
         ["It names a member and its epoch. As in Kafka, a late one may give up partitions."] =

@@ -372,7 +372,7 @@ public sealed class TransactionGrainTests : IAsyncDisposable
         Assert.Empty(await ListBallotsAsync());
     }
 
-    /// <summary>An older silo names a vote without a ballot, and so does a newer one for an older leader of the tree.</summary>
+    /// <summary>The stored state of an earlier release can name a vote without a ballot.</summary>
     [Fact]
     public async Task AnAbortedVoteWithoutABallot_KeepsOutALateMulti()
     {

@@ -24,8 +24,7 @@ internal sealed class BrokerSettingsStore : IBrokerSettings, ILifecycleParticipa
     private const string All = "<default>";
 
     /// <summary>
-    /// The znode name of the cluster's commit rule. An older silo ignores a whole znode if it does not know one name in it, and would then
-    /// delete records by the default retention. So a name that the last release lacks must not be stored with the others.
+    /// The znode name of the cluster's commit rule. Earlier releases have stored it apart from the other settings.
     /// </summary>
     private const string Rule = "<commit-rule>";
 

@@ -47,7 +47,6 @@ internal sealed class ClusterVersion(ServiceTree tree, IClusterNodes nodes, IClu
         {
             throw new WrongVersionException(DescribeTooOld(old));
         }
-        await PreviousRelease.KeepEarlierReleasesOutAsync(tree);
         while (true)
         {
             (int? current, int writes) = await ReadAsync(Root);
@@ -58,10 +57,15 @@ internal sealed class ClusterVersion(ServiceTree tree, IClusterNodes nodes, IClu
                         + "To go back, restore a backup from before the upgrade."
                 );
             }
-            if (
-                (await ReadAsync(PathOf(nodes.Self))).Number == Own
-                || await TryWriteAsync([.. Set(Root, current ?? Oldest, writes), .. Set(PathOf(nodes.Self), Own)])
-            )
+            WriteOperation[] missing =
+            [
+                .. await PreviousRelease.KeepItsPredecessorOutAsync(tree),
+                .. current >= Oldest && (await ReadAsync(PathOf(nodes.Self))).Number == Own
+                    ? []
+                    : Set(Root, Math.Max(current ?? Oldest, Oldest), writes).Concat(Set(PathOf(nodes.Self), Own)),
+            ];
+            // A full quota must not keep the silo from starting. Without its record, it only prevents a rise.
+            if (missing is [] || await WriteAsync(missing, ZNodeError.QuotaExceeded) != ZNodeError.BadVersion)
             {
                 return;
             }
@@ -89,7 +93,7 @@ internal sealed class ClusterVersion(ServiceTree tree, IClusterNodes nodes, IClu
                     );
                 }
             }
-            await TryWriteAsync([.. Set(Root, version, writes), .. PreviousRelease.KeepOut()]);
+            await WriteAsync([.. Set(Root, version, writes), .. PreviousRelease.KeepOut()]);
         }
     }
 
@@ -128,16 +132,16 @@ internal sealed class ClusterVersion(ServiceTree tree, IClusterNodes nodes, IClu
             : throw new TreeRefusedException($"{path} could not be read as a version: {reply.Error}: {reply.Message}");
     }
 
-    // Returns false if another silo has written first. This silo's tree then has that write.
-    private async Task<bool> TryWriteAsync(WriteOperation[] writes)
+    // Returns BadVersion if another silo has written first. This silo's tree then has that write.
+    private async Task<ZNodeError> WriteAsync(WriteOperation[] writes, ZNodeError accepted = ZNodeError.Ok)
     {
         ZNodeReply reply = await tree.RequestAsync(ZNodeCaller.Service, new MultiOperation(writes));
         await (
-            reply.IsOk ? Task.CompletedTask
+            reply.IsOk || reply.Error == accepted ? Task.CompletedTask
             : reply.Error == ZNodeError.BadVersion ? tree.SyncAsync()
             : throw new TreeRefusedException($"{Root} could not be written: {reply.Error}: {reply.Message}")
         );
-        return reply.IsOk;
+        return reply.Error;
     }
 }
 

@@ -1,5 +1,4 @@
 using System.Text;
-using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 
@@ -9,6 +8,10 @@ namespace StreamCoord.Grains.Brokers;
 /// Everything that a silo of commit 5e345a00 needs from this release, during a rolling upgrade or after going back. That commit has version
 /// 1, but knows no version numbers. Once rolling upgrades start from a later release, delete this file and its calls. Stateless.
 /// </summary>
+/// <remarks>
+/// These members of messages go with it: <see cref="Backups.IBackupNodeGrain.KeepMaintenanceAway"/>, which it calls until it has a silo's
+/// manifest, <c>RecordedEvent.IsSaved</c>, and the ids 2 and 4 of <c>NodeHealth</c>.
+/// </remarks>
 internal static class PreviousRelease
 {
     private const string Root = "/streamcoord/capabilities";
@@ -60,17 +63,12 @@ internal static class PreviousRelease
     /// <summary>Returns the writes after which it refuses to start.</summary>
     public static WriteOperation[] KeepOut() => RecordUse("streamcoord-version-2");
 
-    /// <summary>Makes the releases before it refuse to start. This release uses the features that they lack without a record.</summary>
-    public static async Task KeepEarlierReleasesOutAsync(ServiceTree tree)
-    {
-        if (
-            !(await tree.ListAsync($"{Root}/in-use")).Contains(NewestCapability)
-            && await tree.RequestAsync(ZNodeCaller.Service, new MultiOperation(RecordUse(NewestCapability))) is { IsOk: false } refusal
-        )
-        {
-            throw new TreeRefusedException($"{Root} could not be written: {refusal.Error}: {refusal.Message}");
-        }
-    }
+    /// <summary>
+    /// Returns the writes, if any are missing, after which the release before it refuses to start. That one waited for such a record of
+    /// each feature that it lacks. Still earlier releases do not read the records.
+    /// </summary>
+    public static async Task<WriteOperation[]> KeepItsPredecessorOutAsync(ServiceTree tree) =>
+        (await tree.ListAsync($"{Root}/in-use")).Contains(NewestCapability) ? [] : RecordUse(NewestCapability);
 
     /// <summary>Corrects the principal in an app's login token. Its gateway writes a certificate's subject in a former spelling.</summary>
     public static string Respell(string principal) => DistinguishedNames.Respell(principal);

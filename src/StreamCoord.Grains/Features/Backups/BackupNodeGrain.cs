@@ -26,6 +26,12 @@ internal sealed class BackupNodeGrain(LogManager logs) : Grain, IBackupNodeGrain
 
     public Task<bool> Release(Guid backup) => Task.FromResult(logs.Gate.Open(backup));
 
+    public Task KeepMaintenanceAway(Guid backup)
+    {
+        logs.Pause.Extend(backup, PauseMax);
+        return Task.CompletedTask;
+    }
+
     public Task End(Guid backup)
     {
         logs.Pause.End(backup);

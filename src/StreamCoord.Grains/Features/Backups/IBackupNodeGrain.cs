@@ -17,6 +17,10 @@ internal interface IBackupNodeGrain : IGrainWithStringKey
     [Alias("Release")]
     Task<bool> Release(Guid backup);
 
+    /// <summary>Extends the maintenance pause. Only the <see cref="Brokers.PreviousRelease"/> calls it.</summary>
+    [Alias("KeepMaintenanceAway")]
+    Task KeepMaintenanceAway(Guid backup);
+
     /// <summary>Ends the maintenance pause after the backup is written or abandoned.</summary>
     [Alias("End")]
     Task End(Guid backup);

@@ -38,7 +38,7 @@ internal sealed class KeptOffsets(
             {
                 throw new IOException($"Group '{group}' has offsets in an open transaction.");
             }
-            // It has just ended, or it stays open because the cluster or a silo is of an earlier version.
+            // It has just ended, or it stays open because it could not be aborted.
             replies = await ListAsync(topic);
             await (FindUnstable(replies) is null ? Task.CompletedTask : store.AttachAsync(topic, UnstableKind, []));
         }

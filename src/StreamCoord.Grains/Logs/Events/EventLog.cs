@@ -99,7 +99,7 @@ internal sealed partial class EventLog(IGrainFactory grains, TimeProvider time, 
 
     /// <summary>Visits the changes since a time, beyond those that are listed. Visits may be concurrent, and may repeat an event.</summary>
     /// <exception cref="IOException">A partition is unavailable.</exception>
-    public Task ScanAsync(long sinceMs, Action<RecordedEvent> visit)
+    private Task ScanAsync(long sinceMs, Action<RecordedEvent> visit)
     {
         Collecting?.Invoke();
         return Task.WhenAll(

@@ -41,22 +41,21 @@ internal interface IReplicaService : IGrainService
     [Alias("FindEnd"), ResponseTimeout("00:00:30")]
     Task<ReplicaEnd?> FindEnd(TopicId topicId, int partition);
 
-    /// <summary>Reads committed batches from the local replica; null if it has none there. Older silos do not have this method.</summary>
+    /// <summary>Reads committed batches from the local replica; null if it has none there.</summary>
     [Alias("ReadCommitted"), ResponseTimeout("00:00:30")]
     Task<byte[]?> ReadCommitted(TopicId topicId, int partition, Offset from, int maxBytes);
 
-    /// <summary>Reports that a node's disk is full or failing or, with null, that it is not. Older silos lack this method.</summary>
+    /// <summary>Reports that a node's disk is full or failing or, with null, that it is not.</summary>
     [Alias("ReportDisk"), ResponseTimeout("00:00:05")]
     Task ReportDisk(NodeId node, string? problem);
 
-    /// <summary>Reports that a node's disk has stalled or, with null, that it works again. Older silos do not have this method.</summary>
+    /// <summary>Reports that a node's disk has stalled or, with null, that it works again.</summary>
     [Alias("ReportStall"), ResponseTimeout("00:00:05")]
     Task ReportStall(NodeId node, string? problem);
 }
 
 /// <summary>
-/// The end of a replica's log. Under Kafka's commit rule, that is the end of its part before any corruption. Immutable. Older silos send
-/// fewer members.
+/// The end of a replica's log. Under Kafka's commit rule, that is the end of its part before any corruption. Immutable.
 /// </summary>
 /// <param name="LastEpoch">The leader epoch of its last batch.</param>
 /// <param name="EndOffset">The log end offset.</param>

@@ -1,11 +1,9 @@
 namespace StreamCoord.Grains.ZNodes;
 
 /// <summary>The sequencer's call that renews a silo's <see cref="TreeLease"/>.</summary>
-[Alias("StreamCoord.ITreeLeaseGrain"), GrainInterfaceType(TypeName)]
+[Alias("StreamCoord.ITreeLeaseGrain"), GrainInterfaceType("treelease")]
 internal interface ITreeLeaseGrain : IGrainWithStringKey
 {
-    const string TypeName = "treelease";
-
     /// <summary>Records a silo's heartbeats. Succeeds only if no other silo has become the sequencer.</summary>
     /// <param name="series">Stays the same as long as each report is sent after the response to the previous one.</param>
     /// <param name="sessions">The sessions that have had a heartbeat since the last confirmed report.</param>

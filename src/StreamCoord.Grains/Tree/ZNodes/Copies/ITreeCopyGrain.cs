@@ -4,11 +4,9 @@ using StreamCoord.ZNodes.Copies;
 namespace StreamCoord.Grains.ZNodes.Copies;
 
 /// <summary>The sequencer's calls for imports and mirrors.</summary>
-[Alias("StreamCoord.ITreeCopyGrain"), GrainInterfaceType(TypeName)]
+[Alias("StreamCoord.ITreeCopyGrain"), GrainInterfaceType("treecopy")]
 internal interface ITreeCopyGrain : IGrainWithStringKey
 {
-    const string TypeName = "treecopy";
-
     /// <inheritdoc cref="SequencerTerm.CopyAsync"/>
     [Alias("Copy")]
     Task<ZNodeReply> Copy(string copy, [Immutable] CopyStep[] steps);
