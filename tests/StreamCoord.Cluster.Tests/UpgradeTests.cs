@@ -73,7 +73,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         Assert.Equal(needs is null || cluster.Nodes.All(needs), answer.Status == HttpStatusCode.OK);
     }
 
-    private static async Task CheckQueuesAsync(TestCluster cluster, ClusterNode upgraded)
+    private static async Task CheckQueuesAsync(ClusterNode upgraded)
     {
         string body = $$"""{"name":"queue-{{upgraded.Number}}","topic":"jobs-{{upgraded.Number}}","adopt":true}""";
         HttpAnswer? answer = await Poll.ForAsync(
@@ -83,7 +83,7 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
         Assert.True(answer!.Status == HttpStatusCode.OK, answer.Body);
     }
 
-    private static async Task CheckTokensAndSubscriptionsAsync(TestCluster cluster, ClusterNode upgraded, bool isUpgrade)
+    private static async Task CheckTokensAndSubscriptionsAsync(ClusterNode upgraded, bool isUpgrade)
     {
         string subscription = $"/v1/client-subscriptions/of-{upgraded.Number}";
         Assert.Equal(
@@ -134,8 +134,8 @@ public sealed class UpgradeTests(SharedCluster shared, PostgreSqlServer server, 
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.protected");
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table", "append", needs: HasTier);
             await CheckNewTopicConfigAsync(cluster, node, "streamcoord.table.partitioning", "day");
-            await CheckQueuesAsync(cluster, node);
-            await CheckTokensAndSubscriptionsAsync(cluster, node, isUpgrade: before is not null);
+            await CheckQueuesAsync(node);
+            await CheckTokensAndSubscriptionsAsync(node, isUpgrade: before is not null);
             // Each version reads the offsets that the other has stored, as the coordinators move.
             await NewClients.UseEverythingAsync(node, "committed");
         }
