@@ -32,6 +32,14 @@ internal sealed class Echoes(World world)
             entry is { Key: ChangeTickets.IsNewKey, Value: true } or { Key: CommitOrder.NumberKey, Value: CommitOrder.Registration }
         );
 
+    /// <summary>
+    /// A redrive that fails may have appended a job whose letter is still listed. The client does not retry it, because a second call would
+    /// rightly put that letter back again.
+    /// </summary>
+    public static bool IsFailedRedrive(IInvokable request, Response response) =>
+        request.GetMethodName() == nameof(IDeadLetterGrain.Redrive)
+        && (response.Exception is not null || response.Result is LetterChangeReply { Error: not ErrorCode.None });
+
     public void Start() => (_sinceMs, OfApps.IsOn) = (world.NowMs, true);
 
     public void End() => (_sinceMs, OfApps.IsOn) = (null, false);

@@ -73,7 +73,7 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
         _pending.Add((to, reply));
         Response result = await reply.Task.ConfigureAwait(false);
         _pending.Remove((to, reply));
-        foreach (double delayMs in echo is null ? [] : silo.Cluster.Echoes.DrawDelaysMs())
+        foreach (double delayMs in echo is null || Echoes.IsFailedRedrive(request, result) ? [] : silo.Cluster.Echoes.DrawDelaysMs())
         {
             silo.Process.After(delayMs, () => SendEcho(echo!));
         }

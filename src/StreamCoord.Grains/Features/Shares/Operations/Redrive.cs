@@ -93,7 +93,10 @@ internal sealed class Redrive(IGrainFactory grains, IShareJobs jobs, TimeProvide
             grains.GetGrain<IPartitionGrain>(partition.ToString()),
             DeadLetterBatch.Of(record, headers, time.GetUtcNow().ToUnixTimeMilliseconds())
         );
-        OperationRefusedException.ThrowIfFailed(reply.Error.IsRetriable() ? reply.Error : ErrorCode.None, reply.Message);
+        OperationRefusedException.ThrowIfFailed(
+            reply.Error.IsRetriable() ? reply.Error : ErrorCode.None,
+            $"One letter may have been put back although it is still listed, so another redrive can repeat its job. {reply.Message}"
+        );
         return reply.Error == ErrorCode.None ? null : $"Topic '{partition.Topic}' refuses it: {reply.Message}";
     }
 
