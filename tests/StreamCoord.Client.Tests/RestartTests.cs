@@ -117,7 +117,11 @@ public sealed class RestartTests : IAsyncLifetime
     {
         await _host.Client().Topics.CreateAsync("queued", Partitions, cancellationToken: Stop);
         Producer producer = _host.Client().CreateProducer(new ProducerOptions { BatchBytes = 1_024, DeliveryTimeoutMs = 500 });
-        await producer.SendAsync("queued", OutgoingRecord.Of(null, "finds the topic"), Stop);
+        // On a busy machine, finding the topic can take longer than that timeout.
+        await Poll.UntilAsync(async () =>
+            await Record.ExceptionAsync(() => producer.SendAsync("queued", OutgoingRecord.Of(null, "finds the topic"), Stop).AsTask())
+                is null
+        );
         await _silo.KillAsync();
         List<Delivery> deliveries = [];
         for (int i = 0; i < 1_000; i++)

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
@@ -204,18 +205,39 @@ public sealed class ProducerTests(InsideSilo silo) : IClassFixture<InsideSilo>, 
     public async Task WithoutAResponseInTime_TheDeliveryFails_AndTheNextOneIsSentUnderANewId()
     {
         await silo.CreateTopicAsync("mute");
-        await using Producer producer = silo.Client.CreateProducer(new ProducerOptions { DeliveryTimeoutMs = 100, LingerMs = 0 });
-        DeliveryReport first = await producer.ProduceAsync("mute", OutgoingRecord.Of(null, "a"), Stop);
-        silo.Gate.Faults = _ => AppendFault.LostRequest;
-        DeliveryFailedException failure = await Assert.ThrowsAsync<DeliveryFailedException>(() =>
-            producer.ProduceAsync("mute", OutgoingRecord.Of(null, "b"), Stop).AsTask()
-        );
+        var time = new FakeTimeProvider(TimeProvider.System.GetUtcNow());
+        var options = new ProducerOptions { DeliveryTimeoutMs = 100_000, LingerMs = 0 };
+        await using Producer producer = new StreamCoordClient(silo.Grains, time: time).CreateProducer(options);
+        DeliveryReport first = await AwaitAsync(Produce("a"));
+        var lost = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        silo.Gate.Faults = _ =>
+        {
+            lost.TrySetResult();
+            return AppendFault.LostRequest;
+        };
+        Task<DeliveryReport> unanswered = Produce("b");
+        await lost.Task.WaitAsync(Stop);
+        time.Advance(TimeSpan.FromMilliseconds(options.DeliveryTimeoutMs + 1));
+        DeliveryFailedException failure = await Assert.ThrowsAsync<DeliveryFailedException>(() => AwaitAsync(unanswered));
         silo.Gate.Faults = null;
-        DeliveryReport second = await producer.ProduceAsync("mute", OutgoingRecord.Of(null, "c"), Stop);
+        DeliveryReport second = await AwaitAsync(Produce("c"));
 
         Assert.True(failure.MayBeWritten);
         Assert.Equal((0, 1), (first.Offset.Value, second.Offset.Value));
         Assert.Equal(["a", "c"], await silo.Client.ReadValuesAsync("mute", 2));
+
+        Task<DeliveryReport> Produce(string value) => producer.ProduceAsync("mute", OutgoingRecord.Of(null, value), Stop).AsTask();
+
+        // The producer pauses between its attempts, so its clock must move a little.
+        async Task<DeliveryReport> AwaitAsync(Task<DeliveryReport> delivery)
+        {
+            await Poll.UntilAsync(() =>
+            {
+                time.Advance(TimeSpan.FromMilliseconds(1));
+                return delivery.IsCompleted;
+            });
+            return await delivery;
+        }
     }
 
     [Fact]
