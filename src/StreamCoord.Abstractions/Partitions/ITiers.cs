@@ -11,6 +11,7 @@ public interface ITiers
     Task<TierStatus> DescribeAsync(string? topic);
 
     /// <summary>Returns why tiering cannot be turned on for a topic now, or null.</summary>
+    /// <exception cref="OperationRefusedException">A silo has not answered, so the caller may try again.</exception>
     Task<string?> FindObstacleAsync();
 
     /// <summary>Downloads and checks all objects of a partition. Uploads a damaged one again if a disk has its records.</summary>

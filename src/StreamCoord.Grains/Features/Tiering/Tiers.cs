@@ -97,7 +97,13 @@ internal sealed class Tiers(
                     string? failure = await attempts.TryAsync(async () =>
                         obstacle = await GrainOf(node).FindObstacle().WaitAsync(CheckTimeout, time)
                     );
-                    return (failure ?? obstacle) is { } reason ? $"Tiering cannot be turned on because of node {node}. {reason}" : null;
+                    return failure is not null
+                            ? throw new OperationRefusedException(
+                                ErrorCode.RequestTimedOut,
+                                $"Nothing was changed, because node {node} has not said whether it can use the tier. {failure} Try again."
+                            )
+                        : obstacle is null ? null
+                        : $"Tiering cannot be turned on because of node {node}. {obstacle}";
                 })
         );
         return Array.Find(found, obstacle => obstacle is not null);

@@ -10,9 +10,16 @@ internal sealed class TopicChecks(IEnumerable<ITopicRule> rules, TopicPlaces pla
     {
         foreach (ITopicRule rule in rules)
         {
-            if (await rule.CheckAsync(change) is { } refusal)
+            try
             {
-                return refusal;
+                if (await rule.CheckAsync(change) is { } refusal)
+                {
+                    return refusal;
+                }
+            }
+            catch (OperationRefusedException undecided) when (undecided.Error == ErrorCode.RequestTimedOut)
+            {
+                return TopicReply.Refused(undecided.Error, undecided.Message);
             }
         }
         return null;
