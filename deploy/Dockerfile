@@ -2,7 +2,7 @@
 # Run: docker run -p 9092:9092 -p 2181:2181 -p 8080:8080 -v streamcoord-data:/data streamcoord --secure
 # With --secure=false instead, anyone who reaches a port has full access, so publish the ports on 127.0.0.1.
 # For a cluster, use the host network, add --secrets, --node and --cluster, and override both advertised endpoints below.
-FROM mcr.microsoft.com/dotnet/sdk:10.0 AS build
+FROM mcr.microsoft.com/dotnet/sdk:11.0 AS build
 WORKDIR /source
 COPY . .
 # The build context has no Git tags.
@@ -10,7 +10,7 @@ ARG VERSION
 # With its own runtime, the silo is precompiled together with the framework.
 RUN dotnet publish src/StreamCoord.Cli --use-current-runtime --self-contained -o /app ${VERSION:+-p:Version=$VERSION}
 
-FROM mcr.microsoft.com/dotnet/runtime-deps:10.0
+FROM mcr.microsoft.com/dotnet/runtime-deps:11.0
 # The user that owns the data. After changing this id, the silo cannot open an existing volume.
 ARG USER_ID=1654
 COPY --from=build /app /app

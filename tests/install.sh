@@ -5,6 +5,12 @@
 set -uo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.." || exit 1
 
+# Debian's Node.js is too old.
+if ! node -e 'process.exit(parseInt(process.versions.node) < 26 ? 1 : 0)' 2>/dev/null; then
+    echo "The tests need Node.js 26 or later on PATH. Install it from https://nodejs.org." >&2
+    exit 1
+fi
+
 readonly kafkajs=tests/StreamCoord.Conformance.Tests/Kafka/kafkajs
 packages=()
 compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || packages+=(postgresql)
@@ -26,8 +32,6 @@ command -v cc >/dev/null || packages+=(gcc libc6-dev)
 command -v kcat >/dev/null || packages+=(kcat)
 /usr/bin/python3 -c 'import kafka, lz4.frame, snappy' 2>/dev/null || packages+=(python3-kafka python3-lz4 python3-snappy)
 /usr/bin/python3 -c 'import confluent_kafka' 2>/dev/null || packages+=(python3-confluent-kafka)
-command -v node >/dev/null || packages+=(nodejs)
-command -v npm >/dev/null || packages+=(npm)
 if [[ " $* " == *" --soak "* ]]; then
     command -v go >/dev/null || packages+=(golang-go)
     [[ -d /usr/share/gocode/src/github.com/Shopify/sarama ]] || packages+=(golang-github-shopify-sarama-dev)
@@ -77,10 +81,10 @@ if [[ ! -x $python/bin/python ]] && command -v micromamba >/dev/null; then
     micromamba create -q -y -p "$python" -c conda-forge python=3.12 python-confluent-kafka=2.14 fastavro jsonschema protobuf \
         googleapis-common-protos httpx authlib cachetools attrs orjson requests >/dev/null || exit 1
 fi
-# Microsoft's emulator of Azure Blob Storage. Later versions need Node 22.
+# Microsoft's emulator of Azure Blob Storage.
 readonly azurite=~/.cache/streamcoord/azurite
 [[ -e $azurite/node_modules/.bin/azurite-blob ]] ||
-    npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$azurite" azurite@3.35.0 || exit 1
+    npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$azurite" azurite@3.38.0 || exit 1
 # Debian's cryptography is too old for chunked encryption. Without a current one, the comparison with it is skipped.
 readonly cryptography=~/.cache/streamcoord/cryptography
 if [[ ! -x $cryptography/bin/python ]] && command -v micromamba >/dev/null; then

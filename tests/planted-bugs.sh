@@ -44,7 +44,7 @@ require_pass() {
 rebuild() {
   for project in $(git apply --numstat "$1" | cut -f3 | cut -d/ -f2 | sort -u); do
     build "src/$project" --no-restore --no-dependencies
-    cp "src/$project/bin/Release/net10.0/$project.dll" "$output/"
+    cp "src/$project/bin/Release/net11.0/$project.dll" "$output/"
   done
 }
 
@@ -52,7 +52,7 @@ missed=0
 for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
   [ -d "$folder" ] || { echo "There is no folder $folder." >&2; exit 2; }
   name=${folder#tests/StreamCoord.} name=${name%.Tests/*}
-  output=tests/StreamCoord.$name.Tests/bin/Release/net10.0
+  output=tests/StreamCoord.$name.Tests/bin/Release/net11.0
   build "${folder%/*}"
   [ -z "$(grep -L '^Schedules: ' "$folder"/*.patch)" ] || require_pass simulate
   rm -rf clean && cp -r "$output" clean

@@ -68,7 +68,7 @@ esac
 
 if [[ " ${options[*]} " == *" -list "* ]]; then
     folder=$(folder_of "${projects[0]}")
-    dotnet "$folder/bin/Release/net10.0/${folder#tests/}.dll" "${options[@]}"
+    dotnet "$folder/bin/Release/net11.0/${folder#tests/}.dll" "${options[@]}"
     exit
 fi
 

@@ -4,7 +4,7 @@ set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 dotnet build -c Release src/StreamCoord.Cli -nologo -v quiet
-tool=src/StreamCoord.Cli/bin/Release/net10.0/streamcoord
+tool=src/StreamCoord.Cli/bin/Release/net11.0/streamcoord
 coproc { exec "$tool" demo --free-ports; }
 trap 'kill "$COPROC_PID"; wait' EXIT
 while read -r label address <&"${COPROC[0]}" && [[ $label != Console ]]; do :; done

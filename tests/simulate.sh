@@ -18,4 +18,4 @@ cd "$(dirname "${BASH_SOURCE[0]}")/.."
 
 built=$(dotnet build tests/Simulator -c Release -p:RunAnalyzers=false -nologo -v quiet) || { echo "$built" >&2; exit 2; }
 # The number of cores decides how concurrent dictionaries grow, and so their order.
-DOTNET_PROCESSOR_COUNT=2 exec dotnet tests/Simulator/bin/Release/net10.0/StreamCoord.Simulator.dll "$@"
+DOTNET_PROCESSOR_COUNT=2 exec dotnet tests/Simulator/bin/Release/net11.0/StreamCoord.Simulator.dll "$@"

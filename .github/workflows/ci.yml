@@ -24,7 +24,10 @@ jobs:
       - uses: actions/checkout@v6
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       # Without it, the tests of S3, Helm and the second cipher would be skipped.
       - uses: mamba-org/setup-micromamba@v3
         with:

@@ -28,7 +28,10 @@ jobs:
           fetch-depth: 0
       - uses: actions/setup-dotnet@v5
         with:
-          dotnet-version: 10.0.x
+          dotnet-version: 11.0.x
+      - uses: actions/setup-node@v6
+        with:
+          node-version: 26
       # tests/install.sh takes Kubernetes, Helm and MinIO from conda-forge.
       - uses: mamba-org/setup-micromamba@v3
         if: matrix.arguments == 'all'

@@ -24,8 +24,8 @@ echo "<Solution>$projects</Solution>" >"$source/libraries.slnx"
 dotnet build "$source/libraries.slnx" -c Release -nologo -v quiet -p:RunAnalyzers=false -p:CopyLocalLockFileAssemblies=true \
     -p:ShouldUnsetParentConfigurationAndPlatform=false
 for library in "${libraries[@]}"; do
-    cp "$library/bin/Release/net10.0/${library#src/}".{dll,xml} "$source/assemblies"
-    cp "$library"/bin/Release/net10.0/*.dll "$source/references"
+    cp "$library/bin/Release/net11.0/${library#src/}".{dll,xml} "$source/assemblies"
+    cp "$library"/bin/Release/net11.0/*.dll "$source/references"
 done
 
 cd "$source"

@@ -119,5 +119,5 @@ namespace StreamCoord.Api;
 public sealed partial class ApiJson : JsonSerializerContext
 {
     /// <summary>The contract of a type that is listed above, or is part of one.</summary>
-    public static JsonTypeInfo<T> Of<T>() => (JsonTypeInfo<T>)Default.Options.GetTypeInfo(typeof(T));
+    public static JsonTypeInfo<T> Of<T>() => Default.Options.GetTypeInfo<T>();
 }

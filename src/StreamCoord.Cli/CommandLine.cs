@@ -78,7 +78,7 @@ internal static class CommandLine
         catch (IOException failure) when (arguments is not [StartCommand.Name, ..])
         {
             // Help and completion scripts are written outside a command's action.
-            await terminal.Error.WriteLineAsync(failure.Message);
+            await terminal.Error.WriteLineAsync(failure.Message, CancellationToken.None);
             return ExitCodes.Refused;
         }
     }
@@ -140,7 +140,7 @@ internal static class CommandLine
         ParseResult parsed = Root.Value.Parse(Habits.Translate([.. arguments]), new() { ResponseFileTokenReplacer = null });
         if (UsageErrors.Find(parsed) is { } problem)
         {
-            await terminal.Error.WriteLineAsync(problem);
+            await terminal.Error.WriteLineAsync(problem, CancellationToken.None);
             return ExitCodes.Usage;
         }
         int code = await parsed.InvokeAsync(

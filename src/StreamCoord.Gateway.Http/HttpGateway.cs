@@ -1,7 +1,9 @@
 using Microsoft.AspNetCore.Builder;
+using Microsoft.AspNetCore.OpenApi;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.DependencyInjection.Extensions;
 using Microsoft.Extensions.Options;
+using Microsoft.OpenApi;
 using StreamCoord.Events;
 using StreamCoord.Figures;
 using StreamCoord.Gateway.Http.Clients;
@@ -68,6 +70,8 @@ public static class HttpGateway
         services.AddV2Routes();
         services.AddZNodeRoutes();
         services.AddExplanationRoutes();
+        // Most generators of clients cannot read OpenAPI 3.2, which is the default.
+        services.Configure<OpenApiOptions>("v1", options => options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1);
         return services.AddOpenApi("v1", options => options
                 .AddDocumentTransformer(
                     (document, _, _) =>

@@ -93,16 +93,14 @@ public sealed class ClockTests : IDisposable
         // The log begins after that offset.
         return answer.StatusCode == HttpStatusCode.RequestedRangeNotSatisfiable
             ? 0
-            : JsonDocument.Parse(await answer.Content.ReadAsStringAsync()).RootElement.GetProperty("records").GetArrayLength();
+            : JsonElement.Parse(await answer.Content.ReadAsStringAsync()).GetProperty("records").GetArrayLength();
     }
 
     private static async Task<JsonElement> ReadAsync(SiloProcess silo, string topic, string offset) =>
-        JsonDocument
-            .Parse(
-                await silo.Http.GetStringAsync(
-                    $"/v1/topics/{topic}/partitions/0/records?offset={offset}",
-                    TestContext.Current.CancellationToken
-                )
+        JsonElement.Parse(
+            await silo.Http.GetStringAsync(
+                $"/v1/topics/{topic}/partitions/0/records?offset={offset}",
+                TestContext.Current.CancellationToken
             )
-            .RootElement;
+        );
 }

@@ -50,7 +50,7 @@ public sealed class AclResourceTests : IAsyncLifetime
             acl.EnumerateObject().Select(member => member.Name)
         );
         Assert.Equal(created.Location, acl.GetProperty("metadata").GetProperty("self").GetString());
-        Assert.All(JsonDocument.Parse(Alice).RootElement.EnumerateObject(), member =>
+        Assert.All(JsonElement.Parse(Alice).EnumerateObject(), member =>
             Assert.Equal(member.Value.GetString(), acl.GetProperty(member.Name).GetString())
         );
         Assert.Equal(2, (await _host.GetAsync(Acls)).Json.GetProperty("data").GetArrayLength());

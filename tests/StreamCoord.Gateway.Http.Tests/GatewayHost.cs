@@ -152,7 +152,7 @@ public sealed class GatewayHost : IAsyncDisposable
 /// <summary>A response.</summary>
 public sealed record Answer(int Status, string? ContentType, string Body, string? Location, bool HasRetryAfter)
 {
-    public JsonElement Json => JsonDocument.Parse(Body).RootElement;
+    public JsonElement Json => JsonElement.Parse(Body);
 
     /// <summary>Checks the shape of /v1's errors.</summary>
     public JsonElement Problem(int status, string code)

@@ -281,5 +281,5 @@ public sealed class ProduceTests
     }
 
     private static List<JsonElement> Reports(Answer answer) =>
-        [.. answer.Body.Split("\r\n", StringSplitOptions.RemoveEmptyEntries).Select(line => JsonDocument.Parse(line).RootElement)];
+        [.. answer.Body.Split("\r\n", StringSplitOptions.RemoveEmptyEntries).Select(line => JsonElement.Parse(line))];
 }

@@ -398,7 +398,7 @@ public sealed class RecordStreamTests
                 else if (line.StartsWith("data: ", StringComparison.Ordinal))
                 {
                     Assert.Equal("", await _lines.ReadLineAsync(TestContext.Current.CancellationToken));
-                    return (id, JsonDocument.Parse(line[6..]).RootElement.GetProperty("value").GetString()!);
+                    return (id, JsonElement.Parse(line[6..]).GetProperty("value").GetString()!);
                 }
             }
             throw new EndOfStreamException();

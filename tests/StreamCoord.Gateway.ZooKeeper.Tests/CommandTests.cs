@@ -121,6 +121,6 @@ public sealed class CommandTests(SiloFixture fixture)
     {
         using HttpResponseMessage response = await fixture.Silo.Http.GetAsync($"/commands/{name}", TestContext.Current.CancellationToken);
         Assert.Equal(status, (int)response.StatusCode);
-        return JsonDocument.Parse(await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken)).RootElement;
+        return JsonElement.Parse(await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken));
     }
 }

@@ -33,7 +33,7 @@ public sealed class ReadmeExampleTests(PackageFeed feed) : IDisposable
                 ("SchemaRegistry", tool.Endpoint("http")),
                 ("SiloPort", $"{FreePort()}")
             );
-            Assert.Contains(package.Block("text"), await shell.RunAsync("dotnet", $"bin/Debug/net10.0/Example.{package.Id}.dll"));
+            Assert.Contains(package.Block("text"), await shell.RunAsync("dotnet", $"bin/Debug/net11.0/Example.{package.Id}.dll"));
         });
     }
 
@@ -81,7 +81,7 @@ public sealed class ReadmeExampleTests(PackageFeed feed) : IDisposable
             <Project Sdk="Microsoft.NET.Sdk">
               <PropertyGroup>
                 <OutputType>Exe</OutputType>
-                <TargetFramework>net10.0</TargetFramework>
+                <TargetFramework>net11.0</TargetFramework>
                 <ImplicitUsings>enable</ImplicitUsings>
                 <Nullable>enable</Nullable>
                 <TreatWarningsAsErrors>true</TreatWarningsAsErrors>

@@ -1,6 +1,5 @@
 using System.Formats.Tar;
 using System.Globalization;
-using System.Net.Http.Json;
 using System.Text.Json;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Backups;

@@ -69,7 +69,7 @@ queue_tests() {
     (($# == 1)) || printf ' %q' "${@:2}" >"$results/$name.options"
     # The delay postpones optimized recompilation, a third of a test process's CPU time, until its startup has been quiet for a second.
     command_of[$name]=$(printf '%q ' "${variables[@]}" STREAMCOORD_TEST_JOURNAL="$PWD/$results/$name.tsv" \
-        DOTNET_TC_CallCountingDelayMs=0x3E8 nice -n "$niceness" dotnet "$folder/bin/Release/net10.0/${folder#tests/}.dll" \
+        DOTNET_TC_CallCountingDelayMs=0x3E8 nice -n "$niceness" dotnet "$folder/bin/Release/net11.0/${folder#tests/}.dll" \
         ":${order#-}" "${@:2}" -noColor -result-xml "$results/$name.xml")
 }
 

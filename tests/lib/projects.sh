@@ -31,7 +31,7 @@ projects_in() {
 }
 
 prepare_machine() {
-    command -v dotnet >/dev/null || give_up "the .NET SDK, 10 or later, is not installed (https://dot.net)"
+    command -v dotnet >/dev/null || give_up "the .NET SDK, 11 or later, is not installed (https://dot.net)"
     # Many short-lived processes share few cores, so spinning threads, JIT instrumentation and the write protection of
     # compiled code only take time from other processes.
     export DOTNET_ThreadPool_UnfairSemaphoreSpinLimit=0 DOTNET_TieredPGO=0 DOTNET_EnableWriteXorExecute=0

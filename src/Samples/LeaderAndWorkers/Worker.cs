@@ -25,12 +25,12 @@ internal sealed class Worker(StreamCoordClient client, string name, TextWriter o
 
     private async Task LeadAsync(GroupMembership members, CancellationToken lost)
     {
-        await output.WriteLineAsync("leads");
+        await output.WriteLineAsync("leads", lost);
         while (true)
         {
             var changed = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
             IReadOnlyList<string> present = await members.ListAsync(_ => changed.TrySetResult(), lost);
-            await output.WriteLineAsync($"members: {string.Join(", ", present.Order(StringComparer.Ordinal))}");
+            await output.WriteLineAsync($"members: {string.Join(", ", present.Order(StringComparer.Ordinal))}", lost);
             await changed.Task.WaitAsync(lost);
         }
     }

@@ -14,7 +14,7 @@ internal sealed class Mailer(IConfiguration configuration, TextWriter output) : 
     {
         if (configuration["Copy"] == "one")
         {
-            await output.WriteLineAsync($"crashes while it holds {value.Address}");
+            await output.WriteLineAsync($"crashes while it holds {value.Address}", cancellationToken);
             Process.GetCurrentProcess().Kill();
         }
         (string outcome, Task<bool> answer) = (value.Address, job.DeliveryCount) switch
@@ -24,6 +24,9 @@ internal sealed class Mailer(IConfiguration configuration, TextWriter output) : 
             // Returning would complete it too, but this sample prints the outcome.
             _ => ("sent", job.CompleteAsync(cancellationToken)),
         };
-        await output.WriteLineAsync($"has {(await answer ? outcome : "lost")} {value.Address} on delivery {job.DeliveryCount}");
+        await output.WriteLineAsync(
+            $"has {(await answer ? outcome : "lost")} {value.Address} on delivery {job.DeliveryCount}",
+            CancellationToken.None
+        );
     }
 }

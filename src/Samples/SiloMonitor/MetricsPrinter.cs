@@ -12,6 +12,7 @@ internal sealed class MetricsPrinter : IRecordHandler<Measurement>
                 CultureInfo.InvariantCulture,
                 $"{record.KeyText}: {value.RecordsPerSecond:N0} records/s, {value.BytesPerSecond / 1_000:N1} kB/s, "
                     + $"{value.FlushMs:N2} ms per flush"
-            )
+            ),
+            cancellationToken
         );
 }

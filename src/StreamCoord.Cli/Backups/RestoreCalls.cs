@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Grains.Backups;

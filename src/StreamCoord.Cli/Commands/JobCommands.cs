@@ -1,5 +1,4 @@
 using System.CommandLine;
-using System.Net.Http.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;

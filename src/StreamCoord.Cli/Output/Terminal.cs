@@ -74,18 +74,18 @@ internal sealed record Terminal(TextWriter Out, TextWriter Error, Func<Stream> O
             using StreamReader input = StrictText.Open(OpenInput());
             return await input.ReadLineAsync(stop);
         }
-        await Error.WriteAsync("Password: ");
+        await Error.WriteAsync("Password: ", stop);
         // Reading a key blocks and cannot be canceled, so it gets its own thread.
         Task<string?> typing = Task.Factory.StartNew(() => ReadLine(readKey), stop, TaskCreationOptions.LongRunning, TaskScheduler.Default);
         string? password = await typing.WaitAsync(stop);
-        await Error.WriteLineAsync();
+        await Error.WriteLineAsync(CancellationToken.None);
         return password;
     }
 
     /// <summary>Prints a warning. If the standard input is a terminal, returns whether the user wants to continue.</summary>
     public async Task<bool> ConfirmAsync(string warning, CancellationToken stop)
     {
-        await Error.WriteLineAsync(ReadKey is null ? warning : $"{warning} Continue? [y/N]");
+        await Error.WriteLineAsync(ReadKey is null ? warning : $"{warning} Continue? [y/N]", stop);
         return ReadKey is null
             || await Task.Factory.StartNew(ReadKey, stop, TaskCreationOptions.LongRunning, TaskScheduler.Default).WaitAsync(stop)
                 is 'y'

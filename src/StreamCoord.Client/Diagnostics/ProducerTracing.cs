@@ -1,4 +1,5 @@
 using System.Diagnostics;
+using System.Diagnostics.CodeAnalysis;
 using System.Net;
 using System.Text;
 using StreamCoord.Records;
@@ -15,6 +16,7 @@ internal static class ProducerTracing
     /// Adds the span's or else the caller's context to the records of one call, except to those that have their own. Returns the span if it
     /// is recorded. It does not become the caller's current span.
     /// </summary>
+    [SuppressMessage("Maintainability", "CA1517", Justification = "The loop writes to the records through references.")]
     public static SendSpan? Begin(string topic, Span<OutgoingRecord> records, DnsEndPoint? server)
     {
         Activity? span = ClientTracing.Source.HasListeners() && !records.IsEmpty ? Start(topic, records, server) : null;

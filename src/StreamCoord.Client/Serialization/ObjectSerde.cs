@@ -11,7 +11,7 @@ internal sealed class ObjectSerde<T>(ObjectJson format) : ICheckedSerde<T>
     private readonly Lazy<(JsonTypeInfo<T> Contract, Func<object?, bool>? IsPlain)> _type = new(() =>
     {
         format.Options.MakeReadOnly();
-        var contract = (JsonTypeInfo<T>)format.Options.GetTypeInfo(typeof(T));
+        JsonTypeInfo<T> contract = format.Options.GetTypeInfo<T>();
         return (contract, PlainData.TestOf(contract));
     });
 

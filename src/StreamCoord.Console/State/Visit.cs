@@ -1,3 +1,4 @@
+using System.Diagnostics.CodeAnalysis;
 using System.Security.Claims;
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Components.Authorization;
@@ -17,6 +18,7 @@ internal sealed class Visit(ConsoleOptions options, AuthenticationStateProvider 
     public bool IsReadOnly => options.IsReadOnly;
 
     /// <param name="enqueue">Queues work for the tab's renderer.</param>
+    [SuppressMessage("Usage", "BL0013", Justification = "A tab keeps the login with which it connected. Another login loads a new page.")]
     public async Task BeginAsync(Func<Action, Task> enqueue)
     {
         ClaimsPrincipal browser = (await authentication.GetAuthenticationStateAsync()).User;

@@ -13,7 +13,7 @@ public sealed class RunnerTests : IDisposable
     public RunnerTests()
     {
         string tests = Directory.CreateDirectory(_directory.Combine($"tests/{Project}/bin/Release")).FullName;
-        Directory.CreateSymbolicLink(Path.Combine(tests, "net10.0"), Path.GetDirectoryName(TestCatalog.AssemblyOf(Project))!);
+        Directory.CreateSymbolicLink(Path.Combine(tests, "net11.0"), Path.GetDirectoryName(TestCatalog.AssemblyOf(Project))!);
         File.WriteAllText(_directory.Combine("tests/failed-seeds.txt"), "");
     }
 

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Records;
 using StreamCoord.TestSupport;

@@ -1,5 +1,4 @@
 using System.Diagnostics;
-using System.Net.Http.Json;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 

@@ -1,6 +1,5 @@
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Json;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Client;
 using StreamCoord.TestSupport;

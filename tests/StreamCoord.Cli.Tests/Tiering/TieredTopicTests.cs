@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using StreamCoord.Cli.Output;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Client;

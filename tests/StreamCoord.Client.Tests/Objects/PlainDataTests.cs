@@ -15,7 +15,7 @@ public sealed class PlainDataTests
         var order = new Order(Guid.NewGuid(), DateTime.UnixEpoch, 1.5m, null, [new("a")], new() { Day = DayOfWeek.Friday });
         ObjectJson.Web.Write(order);
 
-        Assert.True(PlainData.TestOf(ObjectJson.Web.Options.GetTypeInfo(typeof(Order)))?.Invoke(order));
+        Assert.True(PlainData.TestOf(ObjectJson.Web.Options.GetTypeInfo<Order>())?.Invoke(order));
     }
 
     [Fact]

@@ -56,7 +56,7 @@ internal sealed class HttpAppends(TestCluster cluster, AppendHistory history, in
         string[] reports = answer.Body.Split('\n', StringSplitOptions.RemoveEmptyEntries | StringSplitOptions.TrimEntries);
         for (int i = 0; i < reports.Length; i++)
         {
-            JsonElement report = JsonDocument.Parse(reports[i]).RootElement;
+            JsonElement report = JsonElement.Parse(reports[i]);
             int code = report.GetProperty("error_code").GetInt32();
             if (code == (int)HttpStatusCode.OK)
             {

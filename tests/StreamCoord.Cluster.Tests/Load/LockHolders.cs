@@ -133,7 +133,7 @@ internal sealed class LockHolders(TestCluster cluster, string prefix, string top
     {
         while (await output.ReadLineAsync() is { } line)
         {
-            JsonElement json = JsonDocument.Parse(line).RootElement;
+            JsonElement json = JsonElement.Parse(line);
             if (json.TryGetProperty("failure", out JsonElement failure))
             {
                 _failures.AddOrUpdate(failure.GetString()!, 1, (_, count) => count + 1);

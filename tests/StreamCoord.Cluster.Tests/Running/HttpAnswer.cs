@@ -6,7 +6,7 @@ namespace StreamCoord.Cluster.Tests.Running;
 /// <summary>A silo's HTTP response.</summary>
 internal sealed record HttpAnswer(HttpStatusCode Status, string Body)
 {
-    public JsonElement Json => JsonDocument.Parse(Body).RootElement;
+    public JsonElement Json => JsonElement.Parse(Body);
 
     // The generated text would include Json, which throws for any other body.
     public override string ToString() => $"{(int)Status} {Body}";

@@ -131,7 +131,7 @@ internal sealed class HttpConnection(HttpClient http)
         }
         using HttpResponseMessage response = await http.SendAsync(request);
         string text = await response.Content.ReadAsStringAsync();
-        JsonElement body = text.Length == 0 ? default : JsonDocument.Parse(text).RootElement;
+        JsonElement body = text.Length == 0 ? default : JsonElement.Parse(text);
         var reply = new TreeReply
         {
             Error =

@@ -1,5 +1,4 @@
 using System.Formats.Tar;
-using System.Net.Http.Json;
 using Confluent.Kafka;
 using Confluent.Kafka.Admin;
 using StreamCoord.Api;

@@ -184,6 +184,6 @@ public sealed class RestProxyTests : IAsyncLifetime
         using HttpResponseMessage response = await _silo.Http.SendAsync(request, TestContext.Current.CancellationToken);
         string answer = await response.Content.ReadAsStringAsync(TestContext.Current.CancellationToken);
         Assert.True(mayFail || response.IsSuccessStatusCode, $"{method} {path}: {(int)response.StatusCode} {answer}");
-        return answer.Length == 0 ? default : JsonDocument.Parse(answer).RootElement;
+        return answer.Length == 0 ? default : JsonElement.Parse(answer);
     }
 }

@@ -1,5 +1,4 @@
 using System.Net;
-using System.Net.Http.Json;
 using System.Text.Json;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Protocol.Kafka.Messages;

@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using System.Net.Sockets;
 using StreamCoord.Gateway.Kafka.Tests.Client;
 using StreamCoord.Gateway.ZooKeeper.Tests.Client;

@@ -183,7 +183,7 @@ public sealed class SmallHeapTests(ITestOutputHelper output) : IAsyncLifetime
     {
         const int ValueBytes = 30_000_000;
         string clusters = await _silo.Http.GetStringAsync("/v3/clusters", TestContext.Current.CancellationToken);
-        string cluster = JsonDocument.Parse(clusters).RootElement.GetProperty("data")[0].GetProperty("cluster_id").GetString()!;
+        string cluster = JsonElement.Parse(clusters).GetProperty("data")[0].GetProperty("cluster_id").GetString()!;
         using var topic = new StringContent(
             """{"topic_name":"large","configs":[{"name":"max.message.bytes","value":"40000000"}]}""",
             Encoding.UTF8,

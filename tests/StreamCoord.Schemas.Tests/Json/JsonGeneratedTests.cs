@@ -1,4 +1,4 @@
-using System.Text.Json.Nodes;
+using System.Text.Json;
 using Json.Schema;
 using StreamCoord.TestSupport;
 using static StreamCoord.Schemas.Tests.Json.JsonSamples;
@@ -100,6 +100,6 @@ public sealed class JsonGeneratedTests
     private static HashSet<string> ValidValues(string keywords)
     {
         var schema = JsonSchema.FromText(Quote(WithDraft(keywords)));
-        return [.. Values.Where(value => schema.Evaluate(JsonNode.Parse(Quote(value))).IsValid)];
+        return [.. Values.Where(value => schema.Evaluate(JsonElement.Parse(Quote(value))).IsValid)];
     }
 }

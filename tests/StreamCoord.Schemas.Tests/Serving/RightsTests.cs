@@ -1,4 +1,3 @@
-using System.Net.Http.Json;
 using Confluent.Kafka;
 using StreamCoord.Cli;
 using StreamCoord.Cli.Tests;

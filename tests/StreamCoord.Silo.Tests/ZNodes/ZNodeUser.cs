@@ -76,7 +76,7 @@ internal sealed class ZNodeUser(ITestSilo silo, CancellationToken stop)
 /// <summary>The response to a znode request.</summary>
 internal sealed record ZNodeAnswer(int Status, string Body, Zxid? Zxid, string? Location)
 {
-    public JsonElement Json => JsonDocument.Parse(Body).RootElement;
+    public JsonElement Json => JsonElement.Parse(Body);
 
     /// <summary>The error code.</summary>
     public string? Code => Json.GetProperty("code").GetString();

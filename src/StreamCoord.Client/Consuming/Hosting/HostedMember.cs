@@ -112,9 +112,10 @@ internal sealed class HostedMember(
     // Throws the reader's failure, or returns when a handler has kept the reader, even by blocking its thread. Another then takes over.
     private async Task WatchAsync(Task reading)
     {
-        while (await Task.WhenAny(reading, Task.Delay(_holdups.Tick, Time)).ConfigureAwait(false) != reading)
+        while (!reading.IsCompleted)
         {
-            if (_holdups.TryAbandon(abandoned))
+            await reading.WaitAsync(_holdups.Tick, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+            if (!reading.IsCompleted && _holdups.TryAbandon(abandoned))
             {
                 return;
             }

@@ -27,7 +27,7 @@ internal static class ApiDescriber
             operation.RequestBody = new OpenApiRequestBody
             {
                 Description = body.Description,
-                Content = body.ContentTypes.ToDictionary(type => type, _ => new OpenApiMediaType()),
+                Content = body.ContentTypes.ToDictionary(type => type, IOpenApiMediaType (_) => new OpenApiMediaType()),
             };
         }
         if (metadata.OfType<ApiAnswer>().FirstOrDefault() is { } answer)
@@ -134,12 +134,15 @@ internal static class ApiDescriber
                 Description = answer.Description,
                 Content = answer.ContentType is null
                     ? null
-                    : new Dictionary<string, OpenApiMediaType> { [answer.ContentType] = new() { Schema = SchemaOf(answer.Model) } },
+                    : new Dictionary<string, IOpenApiMediaType>
+                    {
+                        [answer.ContentType] = new OpenApiMediaType { Schema = SchemaOf(answer.Model) },
+                    },
             },
             ["default"] = new OpenApiResponse
             {
                 Description = "An error.",
-                Content = new Dictionary<string, OpenApiMediaType> { [errorType] = new() },
+                Content = new Dictionary<string, IOpenApiMediaType> { [errorType] = new OpenApiMediaType() },
             },
         };
     }

@@ -73,7 +73,7 @@ internal sealed partial class TransactionMarkers(
         // No term can begin without the cluster's store. Until that is back, only this producer waits, and this term serves the others.
         while (!term.HasEnded && outage.Describe() is not null)
         {
-            await Task.WhenAny(term.Ended, Task.Delay(TimeSpan.FromMilliseconds(PauseMsMax), time));
+            await Task.WhenAny(term.Ended.WaitAsync(TimeSpan.FromMilliseconds(PauseMsMax), time));
         }
         if (term.HasEnded)
         {

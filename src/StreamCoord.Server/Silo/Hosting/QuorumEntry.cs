@@ -123,8 +123,13 @@ internal sealed partial class QuorumEntry : IAsyncDisposable
     {
         using var cancel = new CancellationTokenSource();
         Task<T> running = step(cancel.Token);
-        while (_network.Self.IsRecovering && await Task.WhenAny(running, Task.Delay(SurveyInterval, TimeProvider.System)) != running)
+        while (_network.Self.IsRecovering)
         {
+            await Task.WhenAny(running.WaitAsync(SurveyInterval, TimeProvider.System));
+            if (running.IsCompleted)
+            {
+                break;
+            }
             Survey survey = await Survey.TakeAsync(_network, _options.Cluster.Nodes, Survey.ResolveAsync);
             if (OutlivedRecoveries.FindRival(_network.Self, survey) is { } rival)
             {

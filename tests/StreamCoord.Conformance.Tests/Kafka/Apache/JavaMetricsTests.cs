@@ -1,5 +1,4 @@
 using System.Collections.Concurrent;
-using System.Net.Http.Json;
 using Confluent.Kafka;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;

@@ -24,7 +24,7 @@ public sealed class KazooRecipes
             address
         );
         return lines
-            .Select(line => JsonDocument.Parse(line).RootElement)
+            .Select(line => JsonElement.Parse(line))
             .ToDictionary(line => line.GetProperty("name").GetString()!, line => line.GetProperty("error").GetString());
     }
 }
