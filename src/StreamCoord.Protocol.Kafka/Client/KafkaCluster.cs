@@ -149,8 +149,8 @@ public sealed class KafkaCluster : IDisposable
             SocketException or ArgumentException =>
                 $"cannot be reached: {failure.Message.TrimEnd('.')}. Every silo must reach the addresses that the brokers advertise.",
             OperationCanceledException => "did not respond in time. Check the broker and the network.",
-            AuthenticationException =>
-                $"failed the TLS handshake: {failure.Message.TrimEnd('.')}. Check the certificate authority and the host name.",
+            AuthenticationException => $"failed the TLS handshake: {failure.GetBaseException().Message.TrimEnd('.')}. "
+                + "Check the certificate authority and the host name.",
             IOException => "closed the connection. If it is running, check whether its listener needs TLS or a login.",
             KafkaFormatException or SaslException =>
                 $"sent an invalid response: {failure.Message} Check the port, and whether it needs TLS.",

@@ -189,7 +189,7 @@ public sealed class ZooKeeperConnection : IAsyncDisposable
             string problem =
                 exception is EndOfStreamException ? "it closed the connection and may be stopping, have no quorum or require TLS"
                 : exception is TimeoutException ? "the request timed out"
-                : exception.Message;
+                : exception.GetBaseException().Message;
             throw new ZooKeeperClientException(isUnreachable: true, $"ZooKeeper at {_server}: {problem.TrimEnd('.')}.");
         }
     }

@@ -82,7 +82,10 @@ public sealed class SourceTests(TwoSites sites) : MirrorTest(sites)
     {
         string address = await Sites.FindListenerAsync(listener);
         string PathOf(string name) => Sites.Files.Combine(name);
-        Assert.Contains("TLS handshake", await Target.RefusalOfAsync($"mirror create {Name} {Flags(address)} --tls"));
+        Assert.Matches(
+            "TLS handshake: The certificate .* is not trusted",
+            await Target.RefusalOfAsync($"mirror create {Name} {Flags(address)} --tls")
+        );
         Assert.Contains("needs TLS", await Target.RefusalOfAsync($"mirror create {Name} {Flags(address)}"));
 
         await StartAsync(
