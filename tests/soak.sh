@@ -67,7 +67,7 @@ build_release() {
     mkdir -p TestResults/releases
     git archive "$released_commit" | tar -x -C "$tree" &&
         (build "$tree/src/StreamCoord.Silo" -p:RunAnalyzers=false) &&
-        mv -T "$tree/src/StreamCoord.Silo/bin/Release/net10.0" "$tree/silo" && mv -T "$tree/silo" "${released_silo%/*}"
+        mv -T "$tree"/src/StreamCoord.Silo/bin/Release/net* "$tree/silo" && mv -T "$tree/silo" "${released_silo%/*}"
     rm -rf "$tree"
     [[ -e $released_silo ]] || give_up "the build of $released"
 }
