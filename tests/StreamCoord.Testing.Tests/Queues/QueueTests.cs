@@ -49,7 +49,10 @@ public sealed class QueueTests(QueueServer fixture) : QueueScenario(fixture)
     public async Task AGroupThatAClientStarts_KeepsAFailedJobAsADeadLetter_AndHoldsUpNoRetention()
     {
         await ConfigureAsync(new ConfigChange(ShareConfigs.OffsetReset, "earliest"));
+        // The silo also applies retention in the background, which would delete so old a job before its delivery.
+        await Client.Topics.AlterConfigsAsync(Name, [new(TopicConfigs.RetentionMs, "-1")], Stop);
         await ProduceAsync(Job("poison") with { TimestampMs = 1 });
+        await MaintainAsync();
         using (var enough = CancellationTokenSource.CreateLinkedTokenSource(Stop))
         {
             using var consumer = new ShareConsumer(Fixture.Server.BootstrapServers, Name, Name);
@@ -62,7 +65,7 @@ public sealed class QueueTests(QueueServer fixture) : QueueScenario(fixture)
                 },
                 enough.Token
             );
-            await delivered.Task.WaitAsync(RealTime.Limit(seconds: 60), Stop);
+            await Task.WhenAny(delivered.Task, working).Unwrap().WaitAsync(RealTime.Limit(seconds: 60), Stop);
             await UntilAsync(progress => progress is { Failures: 1, Depth: 0, Dropped: 0 });
             await enough.CancelAsync();
             await working;
