@@ -18,23 +18,22 @@ public interface ITiers
     Task<TierCheck> VerifyAsync(TopicId topicId, int partition, CancellationToken cancellationToken);
 
     /// <summary>Like <see cref="VerifyAsync"/>, but gives up the damaged records that no disk has, so that readers skip them.</summary>
-    Task<TierCheck> DiscardDamagedAsync(TopicId topicId, int partition, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This tier cannot discard damaged records.");
+    Task<TierCheck> DiscardDamagedAsync(TopicId topicId, int partition, CancellationToken cancellationToken);
 
     /// <summary>Returns which records a topic would lose by turning tiering off, although a replica's disk has them, or null.</summary>
-    Task<string?> FindLossAsync(TopicDescription topic, IReadOnlyDictionary<string, string> wanted) => Task.FromResult<string?>(null);
+    /// <exception cref="OperationRefusedException">A replica has not answered, so the caller may try again.</exception>
+    Task<string?> FindLossAsync(TopicDescription topic, IReadOnlyDictionary<string, string> wanted);
 
     /// <summary>Records the decision to delete the objects of a topic that is being deleted.</summary>
-    Task DeleteTopicAsync(TopicId topicId) => Task.CompletedTask;
+    Task DeleteTopicAsync(TopicId topicId);
 
     /// <summary>Returns the sizes of the objects that nothing in this cluster accounts for, by key.</summary>
     /// <param name="removes">Whether to record the decision to delete them.</param>
     /// <param name="cancellationToken">Cancels the listing.</param>
-    Task<IDictionary<string, long>> FindUnexplainedAsync(bool removes, CancellationToken cancellationToken) =>
-        throw new NotSupportedException("This tier cannot list its objects.");
+    Task<IDictionary<string, long>> FindUnexplainedAsync(bool removes, CancellationToken cancellationToken);
 
     /// <summary>Stops keeping objects for the backups that have disappeared from their target.</summary>
-    Task ReleaseMissingBackupsAsync() => throw new NotSupportedException("This tier does not know which backups are missing.");
+    Task ReleaseMissingBackupsAsync();
 
     /// <summary>Stops keeping objects for the existing backups, which may then no longer be restored.</summary>
     Task ReleaseBackupsAsync();

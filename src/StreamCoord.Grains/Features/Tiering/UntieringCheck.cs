@@ -33,8 +33,10 @@ internal sealed class UntieringCheck(TierReplicas replicas, IGrainFactory grains
         }
         catch (Exception failure) when (failure.IsUnavailable() || failure is IOException)
         {
-            return $"Tiering stays on, because it is unknown which records the disks have. {failure.Message} "
-                + "Retry when all replicas are up.";
+            throw new OperationRefusedException(
+                ErrorCode.RequestTimedOut,
+                $"Tiering stays on, because it is unknown which records the disks have. {failure.Message} Retry when all replicas are up."
+            );
         }
         return losses.Count == 0
             ? null
