@@ -83,7 +83,7 @@ if [[ ! -x $python/bin/python ]] && command -v micromamba >/dev/null; then
 fi
 # Microsoft's emulator of Azure Blob Storage.
 readonly azurite=~/.cache/streamcoord/azurite
-[[ -e $azurite/node_modules/.bin/azurite-blob ]] ||
+grep -qs '"version": "3.38.0"' "$azurite/node_modules/azurite/package.json" ||
     npm install --silent --ignore-scripts --no-audit --no-fund --prefix "$azurite" azurite@3.38.0 || exit 1
 # Debian's cryptography is too old for chunked encryption. Without a current one, the comparison with it is skipped.
 readonly cryptography=~/.cache/streamcoord/cryptography

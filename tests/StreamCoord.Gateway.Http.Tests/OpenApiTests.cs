@@ -18,6 +18,7 @@ public sealed class OpenApiTests
                 .SelectMany(path => path.Value.EnumerateObject().Select(operation => ($"{operation.Name} {path.Name}", operation.Value))),
         ];
 
+        Assert.StartsWith("3.1.", answer.Json.GetProperty("openapi").GetString(), StringComparison.Ordinal);
         Assert.Equal(260, operations.Count);
         Assert.Contains("get /v1/topics/{topic}/records:stream", operations.Select(o => o.Path));
         Assert.Contains("post /v3/clusters/{cluster}/topics/{topic}/records:batch", operations.Select(o => o.Path));

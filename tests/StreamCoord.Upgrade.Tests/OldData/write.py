@@ -50,7 +50,7 @@ def build(commit, features, folder):
         for name, project in projects.items():
             quick = ["-p:RunAnalyzers=false", "-p:PrecompileForStart=false"]
             subprocess.run(["dotnet", "build", f"{source}/src/{project}", "-c", "Release", *quick], check=True)
-            shutil.copytree(f"{source}/src/{project}/bin/Release/net10.0", f"{folder}/{name}")
+            shutil.copytree(glob.glob(f"{source}/src/{project}/bin/Release/net*")[0], f"{folder}/{name}")
 
 
 def until(condition):
