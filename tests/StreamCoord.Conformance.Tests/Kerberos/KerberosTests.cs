@@ -55,7 +55,12 @@ public sealed class KerberosTests : IAsyncDisposable
         {
             SslOptions = CertificateTrust.Load(_directory.Combine("secrets/ca.pem")).Apply(new()),
         };
-        using var http = new HttpClient(handler) { DefaultRequestVersion = HttpVersion.Version20 };
+        // Otherwise the client repeats a request with HTTP/1.1 when it gets the challenge Negotiate.
+        using var http = new HttpClient(handler)
+        {
+            DefaultRequestVersion = HttpVersion.Version20,
+            DefaultVersionPolicy = HttpVersionPolicy.RequestVersionExact,
+        };
         http.DefaultRequestHeaders.Authorization = new("Negotiate", Convert.ToBase64String(new byte[48_000]));
 
         using HttpResponseMessage response = await http.GetAsync($"https://{_silo.Http.BaseAddress!.Authority}/v1/users", Stop);

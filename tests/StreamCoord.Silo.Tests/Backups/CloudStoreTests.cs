@@ -51,7 +51,7 @@ public sealed class CloudStoreTests(TestStores stores) : IClassFixture<TestStore
         await Assert.ThrowsAsync<IOException>(() => store.WriteAsync("archive", new MemoryStream(Bytes(1_000)), 0, Stop));
 
         Assert.Contains("did not confirm the encryption", refusal.Message, StringComparison.Ordinal);
-        Assert.All(link.Requests, request => Assert.StartsWith("PUT /backups/plain/encryption-check ", request, StringComparison.Ordinal));
+        Assert.All(link.Requests, request => Assert.Matches("^PUT /backups/plain/encryption-check[ ?]", request));
     }
 
     [Fact]
