@@ -26,7 +26,7 @@ internal sealed class LedGroupCatalogueGrain(OffsetsPartitions partitions, Pause
         }
         catch (CoordinatorUnavailableException exception)
         {
-            return new ListGroupsReply(exception.Error, exception.Message, groups);
+            return new ListGroupsReply(exception.Error, $"The list would be incomplete. {exception.Message}", groups);
         }
         return new ListGroupsReply(ErrorCode.None, null, groups) { Partitions = led };
     }

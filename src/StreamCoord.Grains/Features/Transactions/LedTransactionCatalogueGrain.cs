@@ -24,7 +24,7 @@ internal sealed class LedTransactionCatalogueGrain(TransactionPartitions partiti
         }
         catch (CoordinatorUnavailableException exception)
         {
-            return new ListTransactionsReply(exception.Error, exception.Message, transactions);
+            return new ListTransactionsReply(exception.Error, $"The list would be incomplete. {exception.Message}", transactions);
         }
         return new ListTransactionsReply(ErrorCode.None, null, transactions) { Partitions = led };
     }
