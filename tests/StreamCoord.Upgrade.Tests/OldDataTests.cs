@@ -56,6 +56,7 @@ public sealed class OldDataTests : IAsyncDisposable
         await AssertTopicsAsync(Written.Topics);
         await AssertOffsetsAsync();
         await AssertZNodesAsync(isRestored: source != OldFiles.Data);
+        await AssertProducerIdsAsync();
         Assert.Matches("(?i)orders.*User:alice.*read|User:alice.*read.*orders", await RunAsync("acls list"));
         Dictionary<string, Func<Task>> checks = new()
         {
@@ -133,6 +134,15 @@ public sealed class OldDataTests : IAsyncDisposable
                     .OrderBy(each => each.Partition)
             );
         }
+    }
+
+    private async Task AssertProducerIdsAsync()
+    {
+        var tree = _server!.Services.GetRequiredService<ICoordination>();
+        ZNodeReply issued = await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation("/latest_producer_id_block"));
+        ZNodeReply copy = await tree.RequestAsync(ZNodeCaller.Service, new GetDataOperation("/streamcoord/producer_ids"));
+        Assert.Equal((ZNodeError.Ok, ZNodeError.Ok), (issued.Error, copy.Error));
+        Assert.Equal(issued.Data!.Value.Span, copy.Data!.Value.Span);
     }
 
     private async Task AssertZNodesAsync(bool isRestored)

@@ -7,6 +7,7 @@ using StreamCoord.Grains.Health;
 using StreamCoord.Grains.Hosting;
 using StreamCoord.Grains.InternalLogs;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Migrations;
 using StreamCoord.Grains.QuorumStore;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Startup;

@@ -86,12 +86,10 @@ public sealed class ProducerIdsTests
     {
         await using TreeSilo silo = await StartAsync();
         long before = await ClaimTwoBlocksAsync(silo);
-        // The running silo's startup may have read the first block, and could still copy that one.
-        await silo.RestartAsync();
         await silo.MustAsync(new DeleteOperation(Copy), ZNodeCaller.Service);
 
         await silo.RestartAsync();
-        await Poll.UntilAsync(async () => (await silo.RunAsync(new ExistsOperation(Copy))).IsOk);
+        await silo.Services.GetRequiredService<MetadataStart>().Done;
         await silo.MustAsync(new DeleteOperation(Block));
 
         Assert.Equal(before + 1_000, await NextAsync(silo));

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Brokers;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Migrations;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Startup;
@@ -62,7 +63,7 @@ public static class BrokerHosting
     {
         services.AddSingleton<ServiceTree>();
         services.AddSingleton<ServiceRootCheck>();
-        services.AddSingleton<BaseNodes>();
+        services.AddSingleton<BaseNodes>().AddSingleton<MigrationTable>();
         services.AddSingleton<MetadataStart>();
         services.AddSingleton<MetadataWatch>();
         services.AddSingleton<ConfigProblems>().AddSingleton<IProblemSource>(provider => provider.GetRequiredService<ConfigProblems>());

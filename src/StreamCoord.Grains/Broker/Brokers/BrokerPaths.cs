@@ -7,6 +7,10 @@ internal static class BrokerPaths
     public const string Controller = "/controller";
     public const string ControllerEpoch = "/controller_epoch";
     public const string ClusterId = "/cluster/id";
+    public const string ProducerIdBlock = "/latest_producer_id_block";
+
+    /// <summary>A copy of <see cref="ProducerIdBlock"/> that only the service can write.</summary>
+    public const string ProducerIdCopy = "/streamcoord/producer_ids";
 
     /// <summary>The parent of the subscriptions to client metrics.</summary>
     public const string Subscriptions = "/streamcoord/client-metrics";

@@ -1,4 +1,5 @@
 using System.Text.Json.Serialization;
+using StreamCoord.Grains.Migrations;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Topics;
 

@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Migrations;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Topics;
@@ -15,7 +16,7 @@ internal sealed class Metadata(
     BrokerRegistration registration,
     ClusterVersion version,
     MetadataServices parts,
-    TopicMigration? migration = null
+    MigrationTable migrations
 ) : ILifecycleParticipant<ISiloLifecycle>, IDisposable
 {
     private readonly CancellationTokenSource _stopping = new();
@@ -66,9 +67,9 @@ internal sealed class Metadata(
         await tree.ReadyAsync(_stopping.Token);
         await root.EnsureAsync();
         await nodes.CreateMissingAsync();
+        await migrations.RunAsync();
         if (!await nodes.AreCompleteAsync())
         {
-            await (migration?.RunAsync() ?? Task.CompletedTask);
             await nodes.CompleteAsync();
         }
         await nodes.CorrectClusterIdAsync();

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Recovery;
-using StreamCoord.Grains.Startup;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
@@ -13,16 +12,14 @@ namespace StreamCoord.Grains.Transactions;
 /// </summary>
 /// <remarks>
 /// Users can delete and create <see cref="BlockPath"/>, because the root znode has an open ACL. So each claim also writes
-/// <see cref="CopyPath"/>, which only the service can write, and starts after the greater of the two. Earlier versions write only the
-/// first.
+/// <see cref="CopyPath"/>, which only the service can write, and starts after the greater of the two.
 /// </remarks>
-internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start, ClusterIdentity identity, ILogger<ProducerIds> logger)
+internal sealed partial class ProducerIds(ServiceTree tree, ClusterIdentity identity, ILogger<ProducerIds> logger)
     : IProducerIds,
-        ILifecycleParticipant<ISiloLifecycle>,
         IDisposable
 {
-    private const string BlockPath = "/latest_producer_id_block";
-    private const string CopyPath = "/streamcoord/producer_ids";
+    private const string BlockPath = BrokerPaths.ProducerIdBlock;
+    private const string CopyPath = BrokerPaths.ProducerIdCopy;
     private const int AttemptsMax = 10;
 
     private readonly SemaphoreSlim _gate = new(1, 1);
@@ -35,11 +32,6 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
 
     /// <inheritdoc/>
     public void Dispose() => _gate.Dispose();
-
-    /// <inheritdoc/>
-    public void Participate(ISiloLifecycle lifecycle) =>
-        // On the first startup after an upgrade, copy the block that the earlier version claimed.
-        lifecycle.StartInBackground(nameof(ProducerIds), CopyOnceAsync);
 
     /// <inheritdoc/>
     public async Task<long?> NextAsync()
@@ -60,25 +52,6 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
         finally
         {
             _gate.Release();
-        }
-    }
-
-    private async Task CopyOnceAsync()
-    {
-        try
-        {
-            await start.Done;
-            ZNodeReply block = await ReadAsync(BlockPath);
-            if (ProducerIdBlock.TryRead(block.Data) is not null)
-            {
-                await tree.RequestAsync(ZNodeCaller.Service, new CreateOperation(CopyPath, block.Data, AclEntry.ReadOnly, MayExist: true));
-            }
-        }
-#pragma warning disable CA1031 // The next claim writes the copy as well.
-        catch (Exception failure)
-#pragma warning restore CA1031
-        {
-            LogNotCopied(logger, BlockPath, failure.Message);
         }
     }
 
@@ -124,7 +97,7 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
     private static WriteOperation Write(string path, ZNodeReply found, byte[] data) =>
         found.IsOk ? new SetDataOperation(path, data, found.Stat!.Value.Version) : new CreateOperation(path, data, AclEntry.ReadOnly);
 
-    // Silos of earlier versions do not write the copy, so it may be older than the block.
+    // A user can raise the block, so a copy that is behind it is not damaged.
     private void ReportDamage(string path, ZNodeReply found, ProducerIdBlock? newest)
     {
         ProducerIdBlock? held = ProducerIdBlock.TryRead(found.Data, isOwn: path == CopyPath);
@@ -146,11 +119,4 @@ internal sealed partial class ProducerIds(ServiceTree tree, MetadataStart start,
             + "see Authorization:Enabled."
     )]
     private static partial void LogRepaired(ILogger logger, string path, string problem, long next);
-
-    [LoggerMessage(
-        2712,
-        LogLevel.Warning,
-        "The newest block of producer ids in {Path} could not be copied; the next block allocation will copy it: {Reason}"
-    )]
-    private static partial void LogNotCopied(ILogger logger, string path, string reason);
 }

@@ -34,8 +34,7 @@ internal sealed class TransactionsFeature : IFeature
                 }
             )
         );
-        services.AddSingleton<IProducerIds>(provider => provider.GetRequiredService<ProducerIds>());
-        services.AddParticipant<ProducerIds>();
+        services.AddSingleton<IProducerIds, ProducerIds>();
         services.AddSingleton<TransactionMarkers>().AddSingleton<DeletedTopicMarkers>();
         services.AddSingleton<DeferredMarkers>();
         services.AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<DeferredMarkers>());

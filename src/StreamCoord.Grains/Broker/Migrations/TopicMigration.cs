@@ -3,9 +3,10 @@ using System.Text.Json;
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Storage;
+using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
 
-namespace StreamCoord.Grains.Topics;
+namespace StreamCoord.Grains.Migrations;
 
 /// <summary>
 /// Migrates topics from legacy grain storage to the znode tree. Safe to interrupt and rerun: the old rows are deleted only after every

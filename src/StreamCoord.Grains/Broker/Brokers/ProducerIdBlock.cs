@@ -1,7 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 
-namespace StreamCoord.Grains.Transactions;
+namespace StreamCoord.Grains.Brokers;
 
 /// <summary>A block of producer ids as Kafka writes it to ZooKeeper (ProducerIdBlockZNode, version 1). Immutable.</summary>
 /// <param name="Start">The first id.</param>

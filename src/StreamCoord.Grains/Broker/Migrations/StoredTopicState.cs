@@ -1,4 +1,4 @@
-namespace StreamCoord.Grains.Topics;
+namespace StreamCoord.Grains.Migrations;
 
 /// <summary>A topic in the legacy grain storage format, which predates the znode tree. Immutable.</summary>
 internal sealed record StoredTopicState
