@@ -57,8 +57,7 @@ public sealed class ZooKeeperGatewayOptions
     public int OutstandingRequestsMax { get; init; } = 1_000;
 
     /// <summary>In-flight request and reply bytes per connection at which reading pauses. One request is always allowed.</summary>
-    [Option("ZooKeeper:OutstandingBytesMax", min: 64 * Sizes.KiB, max: Sizes.GiB)]
-    public int OutstandingBytesMax { get; init; } = 16 * 1_048_576;
+    internal int OutstandingBytesMax { get; init; } = 16 * 1_048_576;
 
     /// <summary>Maximum unsent events before the connection is closed. About 10 MB by default.</summary>
     [Option("ZooKeeper:UnsentEventsMax", min: 1, max: 100_000_000)]

@@ -25,13 +25,11 @@ public sealed class LogOptions
 
     /// <summary>Maximum bytes per write of a partition; writes pause when twice as many wait for a flush.</summary>
     /// <value>4 MiB, a few milliseconds of disk time; more only adds latency.</value>
-    [Option("Log:GroupBytesMax", min: 64 * Sizes.KiB, max: Sizes.GiB)]
-    public int GroupBytesMax { get; set; } = 4 * 1024 * 1024;
+    internal int GroupBytesMax { get; set; } = 4 * 1024 * 1024;
 
     /// <summary>Maximum bytes queued per partition; further appends get a retriable error.</summary>
     /// <value>64 MiB, sixteen groups.</value>
-    [Option("Log:QueuedBytesMax", min: Sizes.MiB, max: Sizes.GiB)]
-    public int QueuedBytesMax { get; set; } = 64 * 1024 * 1024;
+    internal int QueuedBytesMax { get; set; } = 64 * 1024 * 1024;
 
     /// <summary>Maximum bytes of the write-ahead log, which speeds up frequent small flushes; 0 to always flush the segments.</summary>
     /// <value>128 MiB. It starts at 16 MiB, and grows to 2 MiB for each busy partition.</value>

@@ -14,11 +14,9 @@ internal sealed record TableOptions
     public int FreshWaitMs { get; init; } = 2_000;
 
     /// <summary>The memory for the rows of one commit, up to 1/64 of the heap. A silo prepares up to two commits at a time.</summary>
-    [Option("Tables:CommitBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int CommitBytes { get; init; } = 32 * 1024 * 1024;
 
     /// <summary>The largest merged file, up to 1/32 of the heap. Files above a quarter of this are not merged.</summary>
-    [Option("Tables:FileBytes", min: Sizes.MiB, max: 256 * Sizes.MiB)]
     public int FileBytes { get; init; } = 64 * 1024 * 1024;
 
     /// <summary>The number of snapshots that stay for time travel, unless they are too old.</summary>
@@ -26,7 +24,6 @@ internal sealed record TableOptions
     public int SnapshotsKept { get; init; } = 100;
 
     /// <summary>How long a snapshot stays for incremental readers, even if there are more than SnapshotsKept.</summary>
-    [Option("Tables:SnapshotGraceMs", min: 0)]
     public int SnapshotGraceMs { get; init; } = 600_000;
 
     /// <summary>The longest that a snapshot stays after the next one. Iceberg's default.</summary>

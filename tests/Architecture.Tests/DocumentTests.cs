@@ -22,6 +22,22 @@ public sealed partial class DocumentTests
     /// <summary>Names that belong to other products.</summary>
     private static readonly string[] ForeignNames = ["KafkaProducer", "LoadBalancer", "NodePort", "ReadLock"];
 
+    /// <summary>Options of the last release, which only the upgrade steps may name.</summary>
+    private static readonly string[] RemovedOptions =
+    [
+        "Balance:TrafficWindowMs",
+        "ClientMetrics:ClientsMax",
+        "Groups:LoadWaitMs",
+        "Log:GroupBytesMax",
+        "Log:QueuedBytesMax",
+        "Tables:CommitBytes",
+        "Tables:FileBytes",
+        "Tables:SnapshotGraceMs",
+        "Transactions:LoadWaitMs",
+        "Transactions:SettleWaitMs",
+        "ZooKeeper:OutstandingBytesMax",
+    ];
+
     [Fact]
     public void TypesAndMembers_Exist()
     {
@@ -47,8 +63,10 @@ public sealed partial class DocumentTests
         HashSet<string> sections = [.. known.Select(key => key.Split(':')[0])];
 
         Assert.Contains("Kafka:Endpoint", known);
-        AssertAll(Option(), (_, key) =>
-            known.Contains(key.Replace("__", ":", StringComparison.Ordinal)) || !sections.Contains(key.Split(':', '_')[0])
+        AssertAll(Option(), (page, key) =>
+            known.Contains(key.Replace("__", ":", StringComparison.Ordinal))
+            || !sections.Contains(key.Split(':', '_')[0])
+            || (page == "CHANGELOG.md" && RemovedOptions.Contains(key))
         );
     }
 

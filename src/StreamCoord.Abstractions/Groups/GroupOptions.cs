@@ -75,8 +75,7 @@ public sealed class GroupOptions
     /// How long a request waits before failing with COORDINATOR_LOAD_IN_PROGRESS. Default 5 s, because a client retry is never faster than
     /// waiting for the coordinator to load.
     /// </summary>
-    [Option("Groups:LoadWaitMs", min: 0)]
-    public int LoadWaitMs { get; init; } = 5_000;
+    internal int LoadWaitMs { get; init; } = 5_000;
 
     /// <summary>
     /// The default <c>consumer.session.timeout.ms</c> of KIP-848 groups. Default 45 s, as Kafka's <c>group.consumer.session.timeout.ms</c>.

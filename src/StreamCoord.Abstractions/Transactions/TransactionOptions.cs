@@ -34,10 +34,8 @@ public sealed class TransactionOptions
     /// How long a request waits for the previous transaction before failing with CONCURRENT_TRANSACTIONS. Default 1 s: markers are written
     /// within milliseconds, while a client would back off before retrying.
     /// </summary>
-    [Option("Transactions:SettleWaitMs", min: 0)]
-    public int SettleWaitMs { get; init; } = 1_000;
+    internal int SettleWaitMs { get; init; } = 1_000;
 
     /// <summary>How long a request waits before failing with COORDINATOR_LOAD_IN_PROGRESS. Default 5 s.</summary>
-    [Option("Transactions:LoadWaitMs", min: 0)]
-    public int LoadWaitMs { get; init; } = 5_000;
+    internal int LoadWaitMs { get; init; } = 5_000;
 }

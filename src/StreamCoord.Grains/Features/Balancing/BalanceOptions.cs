@@ -38,8 +38,4 @@ internal sealed record BalanceOptions
     /// <summary>How often the cluster is examined, and how long balancing waits after a silo starts.</summary>
     [Option("Balance:IntervalMs", min: 100, max: 600_000)]
     public int IntervalMs { get; init; } = 60_000;
-
-    /// <summary>The period over which traffic is averaged.</summary>
-    [Option("Balance:TrafficWindowMs", min: 1_000)]
-    public int TrafficWindowMs { get; init; } = 900_000;
 }

@@ -38,11 +38,14 @@ internal sealed class BalanceSurvey(
     /// <summary>How long a silo that is starting may hold up all moves. After that it counts as down, until it has registered.</summary>
     private const int StartingMsMax = 60_000;
 
+    /// <summary>The period over which traffic is averaged.</summary>
+    private const int TrafficWindowMs = 900_000;
+
     // Guards the fields below.
     private readonly Lock _lock = new();
     private Dictionary<NodeId, long> _startingSinceMs = [];
     private readonly NodePresence _presence = new(options);
-    private readonly TrafficHistory _traffic = new(options.TrafficWindowMs);
+    private readonly TrafficHistory _traffic = new(TrafficWindowMs);
 
     /// <summary>Returns the states of the nodes. Call it regularly, because it also notes since when they are away.</summary>
     public Roster SeeNodes(BalancePolicy policy, bool isNewCluster = false)

@@ -6,12 +6,15 @@ using StreamCoord.Grains.Jobs;
 namespace StreamCoord.Grains.ClientMetrics;
 
 /// <summary>Gives this silo's <see cref="ClientLedger"/> a clock and a lock, and trims it. Thread-safe.</summary>
-internal sealed class RecentClients(ClientMetricsOptions options, ClusterIdentity self, TimeProvider time, ILogger<RecentClients> logger)
+internal sealed class RecentClients(ClusterIdentity self, TimeProvider time, ILogger<RecentClients> logger)
     : BackgroundJob(new JobSchedule(SubscriptionConfigs.IntervalMsDefault) { RunsAtStartup = false }, time, logger)
 {
+    /// <summary>How many clients a silo lists, at about 1 KB each.</summary>
+    private const int ClientsMax = 10_000;
+
     // Guards _ledger.
     private readonly Lock _lock = new();
-    private readonly ClientLedger _ledger = new(options.ClientsMax);
+    private readonly ClientLedger _ledger = new(ClientsMax);
 
     private long NowMs => Time.Read().SteadyMs;
 
