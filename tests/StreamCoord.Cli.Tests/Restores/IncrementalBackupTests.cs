@@ -308,8 +308,9 @@ public sealed class IncrementalBackupTests : IDisposable
         await BackUpToAsync("s3://backups/prod", s3.Settings);
     }
 
-    [Fact, RunsIn(TestTier.Soak)]
-    public async Task ALockedBackup_IsWhole_UntilItsManifestsLockEnds()
+    [Theory, RunsIn(TestTier.Soak)]
+    [InlineData(true, false), InlineData(true, true), InlineData(false, true)]
+    public async Task ALockedBackup_IsWhole_UntilItsManifestsLockEnds(bool isIncremental, bool isTiered)
     {
         Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
         await using S3Server s3 = await S3Server.StartAsync();
@@ -322,10 +323,20 @@ public sealed class IncrementalBackupTests : IDisposable
         await LockNewObjectsAsync(days: 20);
         await using var link = new FaultyLink(s3.Settings["Backup:S3:Endpoint"]);
         string config = await UseAsync("s3://locked", new(s3.Settings) { ["Backup:S3:Endpoint"] = link.Url });
+        _settings["Backup:Incremental"] = $"{isIncremental}";
+        (string Key, string Value)[] tier = isTiered
+            ? [("Tier:Location", "s3://locked"), .. s3.Settings.Select(each => (each.Key, each.Value))]
+            : [];
+        Array.ForEach(tier, each => _settings.TryAdd(each.Key, each.Value));
         await using (Site site = await StartAsync())
         {
-            await site.RunAsync("topics create orders");
+            await site.RunAsync(isTiered ? $"topics create orders {TieredSite.NothingLocal}" : "topics create orders");
             await site.WriteAsync("orders", "a");
+            if (isTiered)
+            {
+                await TieredSite.AwaitLocalStartAsync(site, "orders", 1);
+                await site.RunAsync("topics alter orders -c local.retention.bytes=-2");
+            }
             await BackUpAsync(site);
             // The server's clock cannot be set, so the later uploads get a longer lock instead.
             await LockNewObjectsAsync(days: 60);
@@ -340,9 +351,11 @@ public sealed class IncrementalBackupTests : IDisposable
             int earlier = link.Requests.Count();
             await site.WriteAsync("orders", "c");
             await BackUpAsync(site);
-            Assert.All(link.Requests.Skip(earlier).Where(request => request.Contains("?retention")), request =>
+            string[] locks = [.. link.Requests.Skip(earlier).Where(request => request.Contains("?retention"))];
+            Assert.All(locks.Where(request => request.Contains("/objects-")), request =>
                 Assert.Matches($"^PUT [^ ]*-{_number}-0-", request)
             );
+            Assert.Empty(locks.Intersect(link.Requests.Take(earlier)));
         }
 
         // All that is unlocked before the newest manifest is destroyed.
@@ -356,7 +369,7 @@ public sealed class IncrementalBackupTests : IDisposable
                 await bucket.DeleteObjectAsync("locked", key, Stop);
             }
         }
-        await using Site restored = await RestoreAsync($"s3://locked --config {config}");
+        await using Site restored = await RestoreAsync($"s3://locked --config {config}", tier);
         Assert.Equal("0:a 1:b 2:c", await restored.ReadAsync("orders"));
 
         Task LockNewObjectsAsync(int days) =>

@@ -29,7 +29,7 @@ internal sealed class BackupsFeature : IFeature
         services.AddReportingParticipant<UnfinishedRestores>();
         if (setup.Find<TierSetup>() is not null)
         {
-            services.AddSingleton<TierBackups>();
+            services.AddSingleton<TierBackups>().AddSingleton<TierLocks>();
         }
         if (setup.Find<BackupSettings>() is { } settings)
         {

@@ -15,6 +15,7 @@ internal sealed class TierBackups(
     TierCatalog catalog,
     TierFolder folder,
     TierPins pins,
+    TierLocks locks,
     TierAudit audit,
     OldFolders oldFolders,
     Attempts attempts
@@ -25,6 +26,8 @@ internal sealed class TierBackups(
 
     /// <summary>The backups that keep objects.</summary>
     public TierPins Pins => pins;
+
+    public TierLocks Locks => locks;
 
     /// <summary>Whether a backup that begins now may refer to the folder of the cluster that this one came from.</summary>
     public async Task<bool> IsCopyingAsync() => await oldFolders.ListAsync() is [_, ..];

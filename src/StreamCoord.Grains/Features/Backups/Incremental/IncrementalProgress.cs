@@ -32,9 +32,6 @@ internal sealed record IncrementalProgress
     /// <summary>How far the locks of the objects follow those of the manifests; null on a target that cannot have locks.</summary>
     public LockedBackups? Locked { get; init; }
 
-    /// <summary>Why the objects of the next backup after those could not be locked, or null.</summary>
-    public string? LockFailure { get; init; }
-
     public IncrementalProgress With(IEnumerable<StoredBackup> listed) =>
         this with
         {

@@ -55,15 +55,7 @@ internal sealed class IncrementalRun(IncrementalBackups shared, IBackupStore sto
         var extension = new LockExtension(store, locks, shared.Target.Objects, shared.Time);
         foreach (StoredBackup backup in listed.Where(each => each.Number > (Progress.Locked?.Number ?? 0)).OrderBy(each => each.Number))
         {
-            try
-            {
-                Progress = Progress with { Locked = await extension.RunAsync(backup, Progress.Locked, stop), LockFailure = null };
-            }
-            catch (IOException failure)
-            {
-                Progress = Progress with { LockFailure = $"{backup.Name}: {failure.Message.ReplaceLineEndings(" ")}" };
-                return;
-            }
+            Progress = Progress with { Locked = await extension.RunAsync(backup, Progress.Locked, stop) };
         }
     }
 

@@ -8,11 +8,6 @@ namespace StreamCoord.Grains.Backups;
 /// </summary>
 internal sealed class LockExtension(IBackupStore store, IObjectLocks locks, BackupObjects objects, TimeProvider time)
 {
-    private const int RequestsMax = 32;
-
-    // A lock ends up to this much later than it must, so that most backups lock only their new objects.
-    private static readonly TimeSpan MarginMax = TimeSpan.FromDays(7);
-
     /// <summary>Locks the objects of a backup that follows those that are done, and returns what is done then.</summary>
     public async Task<LockedBackups> RunAsync(StoredBackup backup, LockedBackups? done, CancellationToken stop)
     {
@@ -25,27 +20,21 @@ internal sealed class LockExtension(IBackupStore store, IObjectLocks locks, Back
             return new(backup.Number, Lock: null);
         }
         // If this backup needs an older object, so did the last one that is done (ADR 0070).
-        (ObjectLock wanted, long lockedTo) = done?.Lock?.Covers(needed) == true ? (done.Lock, done.Number) : (AddMargin(needed, backup), 0);
+        (ObjectLock wanted, long lockedTo) =
+            done?.Lock?.Covers(needed) == true ? (done.Lock, done.Number) : (needed.WithMargin(backup.TakenAt), 0);
         bool isWhole = true;
         await Parallel.ForEachAsync(
             ListedObject
                 .ListAsync(objects, copies, (_, entry) => entry is null || IsNew(entry.Key), lost: (_, _) => isWhole = false)
                 .Select(listed => listed.Key)
                 .Where(IsNew),
-            new ParallelOptions { MaxDegreeOfParallelism = RequestsMax, CancellationToken = stop },
-            (key, ended) => ExtendAsync(key, wanted, ended)
+            new ParallelOptions { MaxDegreeOfParallelism = IObjectLocks.RequestsMax, CancellationToken = stop },
+            async (key, ended) => await locks.ExtendAsync(key, wanted, wanted, ended)
         );
         // What an unreadable page leads to is not locked, so the next backup must go through everything again.
         return new(backup.Number, isWhole ? wanted : null);
 
         bool IsNew(string key) => BackupKeys.NumberOf(key) > lockedTo;
-    }
-
-    // Whole seconds, as the stores keep them. An attempt that is repeated gets the same date, and so skips what is locked.
-    private static ObjectLock AddMargin(ObjectLock needed, StoredBackup backup)
-    {
-        double marginSeconds = Math.Clamp(((needed.Until - backup.TakenAt) / 4).TotalSeconds, 1, MarginMax.TotalSeconds);
-        return needed with { Until = DateTimeOffset.FromUnixTimeSeconds(needed.Until.ToUnixTimeSeconds() + (long)marginSeconds) };
     }
 
     private async Task<BackupCopies?> FindCopiesAsync(StoredBackup backup, CancellationToken stop)
@@ -58,19 +47,6 @@ internal sealed class LockExtension(IBackupStore store, IObjectLocks locks, Back
         {
             // An older backup that stays unreadable must not keep the newer ones unlocked.
             return null;
-        }
-    }
-
-    private async ValueTask ExtendAsync(string key, ObjectLock wanted, CancellationToken stop)
-    {
-        try
-        {
-            ObjectLock? present = await locks.FindLockAsync(key, stop);
-            await (present?.Covers(wanted) == true ? Task.CompletedTask : locks.LockAsync(key, wanted.With(present), stop));
-        }
-        catch (FileNotFoundException)
-        {
-            // The check before each backup reports a lost object.
         }
     }
 }

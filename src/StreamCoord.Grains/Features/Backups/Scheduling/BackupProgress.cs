@@ -27,6 +27,9 @@ internal sealed record BackupProgress(
     /// <summary>Why an archive that was due for deletion is still there; null if there is none.</summary>
     public string? Undeleted { get; init; }
 
+    /// <summary>Why the objects of a backup could not be locked for as long as its archive, or null.</summary>
+    public string? LockFailure { get; init; }
+
     /// <summary>What the last backup lacks, although it was stored; null if it is whole.</summary>
     public string? Gap { get; init; }
 

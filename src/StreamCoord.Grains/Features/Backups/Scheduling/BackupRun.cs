@@ -295,15 +295,30 @@ internal sealed class BackupRun(
     // Step 5.
     private async Task ApplyRetentionAsync(List<StoredBackup> stored, bool hasNewBackup, CancellationToken stop)
     {
-        if (_incremental is not null)
-        {
-            // Before the expiry, which only hides a locked backup.
-            await _incremental.LockAsync(stored, stop);
-        }
+        // Before the expiry, which only hides a locked backup.
+        await LockAsync(stored, stop);
         await ExpireAsync(stored, hasNewBackup, stop);
         if (tiered is not null)
         {
             await tiered.Pins.MarkMissingAsync(stored.Select(backup => backup.Name).ToHashSet());
+        }
+    }
+
+    // A failure must not stop the backups. The next run continues.
+    private async Task LockAsync(List<StoredBackup> stored, CancellationToken stop)
+    {
+        try
+        {
+            await (_incremental?.LockAsync(stored, stop) ?? Task.CompletedTask);
+            if (tiered is not null && stored is [var newest, ..])
+            {
+                await tiered.Locks.ExtendAsync(settings.Target, newest, stop);
+            }
+            _progress = _progress with { LockFailure = null };
+        }
+        catch (IOException failure)
+        {
+            _progress = _progress with { LockFailure = failure.Message.ReplaceLineEndings(" ") };
         }
     }
 

@@ -91,9 +91,10 @@ internal sealed partial class ScheduledBackups(
         : Progress?.Vanished is { } vanished
             ? $"The backup target '{target.Settings.Location}' no longer has the earlier backups, such as {vanished.Name}. "
                 + "Check its mount. If it is a new target, this problem ends with the first backup after a day."
-        : Progress?.Incremental?.LockFailure is { } unlocked
+        : Progress?.LockFailure is { } unlocked
             ? $"The objects of a backup may be locked for a shorter time than its manifest. {unlocked} "
-                + "Allow s3:GetObjectRetention and s3:PutObjectRetention, or in Azure to set immutability policies."
+                + "Allow s3:GetObjectRetention and s3:PutObjectRetention, or in Azure to set immutability policies. "
+                + "The tier's bucket needs Object Lock too."
         : null;
 
     protected override Task StartAsync()
