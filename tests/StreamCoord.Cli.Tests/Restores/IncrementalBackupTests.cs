@@ -459,7 +459,9 @@ public sealed class IncrementalBackupTests : IDisposable
 
     private string[] Stored(string pattern) => [.. Directory.GetFiles(Target, pattern, SearchOption.AllDirectories).Order()];
 
-    private IEnumerable<string> LargeObjects() => Stored("*.batches").Where(path => new FileInfo(path).Length > Large.Length);
+    // A sweep may delete an object after the listing.
+    private IEnumerable<string> LargeObjects() =>
+        Stored("*.batches").Where(path => new FileInfo(path) is { Exists: true } file && file.Length > Large.Length);
 
     private async Task<Site> StartAsync(bool sweepsAll = true)
     {
