@@ -23,6 +23,19 @@ public sealed class TransactionTests
     }
 
     [Fact]
+    public async Task ASearchByTime_FindsNoUncommittedRecord_AfterADeletionWithinItsBatch()
+    {
+        await using LogHarness harness = await LogHarness.StartAsync();
+        Admit(harness, 7, 0);
+        await AppendAsync(harness, 7, 0, 0, harness.Record("deleted"), harness.Record("open"));
+        await harness.Log.Maintenance.DeleteRecordsAsync(new Offset(1));
+
+        Assert.Equal(Offset.None, (await harness.Log.Lookups.FindOffsetAsync(0, IsolationLevel.ReadCommitted)).Offset);
+        await MarkAsync(harness, 7, 0, isCommit: true);
+        Assert.Equal(new Offset(1), (await harness.Log.Lookups.FindOffsetAsync(0, IsolationLevel.ReadCommitted)).Offset);
+    }
+
+    [Fact]
     public async Task ACopyOfACompactedLog_HasNoOpenTransaction_ThoughTheMarkerIsGone()
     {
         await using LogHarness leader = await LogHarness.StartAsync(

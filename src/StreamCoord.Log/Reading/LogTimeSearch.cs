@@ -121,7 +121,8 @@ internal static class LogTimeSearch
                 && FirstInBatch(scanner.Bytes.Span, timestampMs, start) is { } found
             )
             {
-                return found;
+                // If records were deleted up to the middle of an open transaction's batch, the limit is inside that batch.
+                return found.Offset < limit ? found : null;
             }
         }
         return null;

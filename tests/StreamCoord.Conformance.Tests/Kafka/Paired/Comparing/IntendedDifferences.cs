@@ -81,6 +81,7 @@ internal static class IntendedDifferences
             In("SyncGroup", Errors, "INCONSISTENT_GROUP_PROTOCOL", "REBALANCE_IN_PROGRESS"),
             In("(Incremental)?AlterConfigs", Errors, "INVALID_REQUEST", "INVALID_CONFIG", found => found.RequestRepeats),
             In("TxnOffsetCommit", Errors, "TRANSACTION_ABORTABLE|INVALID_(TXN_STATE|PRODUCER_.*)", "ILLEGAL_GENERATION|UNKNOWN_MEMBER_ID"),
+            In("ConsumerGroupHeartbeat", Errors, "UNSUPPORTED_ASSIGNOR", "GROUP_ID_NOT_FOUND"),
             In("DeleteRecords", Errors, "UNKNOWN_TOPIC_OR_PARTITION", "POLICY_VIOLATION"),
             In("Produce", Errors, "UNKNOWN_TOPIC_(OR_PARTITION|ID)", "INVALID_REQUIRED_ACKS")
         ),
