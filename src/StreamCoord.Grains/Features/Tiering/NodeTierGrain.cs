@@ -13,6 +13,7 @@ internal interface INodeTierGrain : IGrainWithStringKey
     Task<TierStatus> Describe(string? topic);
 
     /// <summary>Returns why the node cannot use the cluster's tier, or null.</summary>
+    /// <exception cref="IOException">The store or the znode tree has failed, which may pass.</exception>
     [Alias("FindObstacle")]
     Task<string?> FindObstacle();
 }
@@ -37,5 +38,15 @@ internal sealed class NodeTierGrain(Attempts attempts, TierSetup? setup = null, 
             }
         );
 
-    public async Task<string?> FindObstacle() => folder is null ? NoTier : await attempts.TryAsync(folder.FindAsync) ?? folder.Conflict;
+    public async Task<string?> FindObstacle()
+    {
+        if (folder is null)
+        {
+            return NoTier;
+        }
+        string? mismatch = null;
+        return await attempts.TryAsync(async () => mismatch = await folder.FindMismatchAsync()) is { } failure
+            ? throw new IOException(failure)
+            : mismatch ?? folder.Conflict;
+    }
 }

@@ -100,7 +100,7 @@ internal sealed class Tiers(
                     return failure is not null
                             ? throw new OperationRefusedException(
                                 ErrorCode.RequestTimedOut,
-                                $"Nothing was changed, because node {node} has not said whether it can use the tier. {failure} Try again."
+                                $"Nothing was changed, because it is unknown whether node {node} can use the tier. {failure} Try again."
                             )
                         : obstacle is null ? null
                         : $"Tiering cannot be turned on because of node {node}. {obstacle}";
