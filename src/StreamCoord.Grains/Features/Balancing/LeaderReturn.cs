@@ -56,7 +56,7 @@ internal sealed class LeaderReturn(
         {
             _owed.Remove(key);
         }
-        foreach (PartitionReplica[] some in Led.Where(replica => IsPreferredInSync(replica.Row)).ToArray().Chunk(MovesAtOnce))
+        foreach (PartitionReplica[] some in Led.Where(replica => IsDue(replica.Row)).ToArray().Chunk(MovesAtOnce))
         {
             if (stopping.IsCancellationRequested || replicas.HandingOver.IsCancellationRequested)
             {
@@ -79,11 +79,13 @@ internal sealed class LeaderReturn(
         }
     }
 
-    private static bool IsPreferredInSync(LeadershipRow row) => row.InSync.Members.Any(member => member.Node == row.Replicas[0]);
+    // The balancer may move a replica while the silo starts. The return then waits for that.
+    private static bool IsDue(LeadershipRow row) =>
+        !row.Assignment.IsMoving && row.InSync.Members.Any(member => member.Node == row.Replicas[0]);
 
     // The tree is only one partition, and a change of its leader delays every silo.
     private bool IsOwed(LeadershipRow? row) =>
-        row is { LeaderNode: { } leader, Assignment.IsMoving: false }
+        row is { LeaderNode: { } leader }
         && leader != row.Replicas[0]
         && row.TopicId != TreePartition.TopicId
         && nodes.Find(row.Replicas[0]) is not null;
