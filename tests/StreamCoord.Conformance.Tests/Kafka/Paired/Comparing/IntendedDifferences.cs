@@ -38,6 +38,11 @@ internal static class IntendedDifferences
             In("Fetch|ShareFetch", @".*\(partial batch\)", "True", "False")
         ),
         new(
+            "Once a batch does not fit into a fetch's limit, the later partitions return only their offsets.",
+            "Kafka reads all of them in search of smaller batches. The next fetch gets those.",
+            In("Fetch", @"Responses\.Partitions\.Records", ours: Absent, when: IsAfterASkippedBatch)
+        ),
+        new(
             "Topics have [more configs](../operating/topic-configs.md).",
             "They control features that Kafka 4.3 lacks.",
             In(ConfigApis, @"\w+\.Configs", Absent, @"\{Name='(streamcoord|confluent|errors\.deadletterqueue)\..*")
@@ -519,15 +524,24 @@ internal static class IntendedDifferences
             ? long.Parse(match.Groups[1].Value, CultureInfo.InvariantCulture)
             : 0;
 
-    private static bool HasFilledItsLimitWithAPart(Difference found)
-    {
-        ReadOnlyMemory<byte>[] sent =
+    private static ReadOnlyMemory<byte>[] ListKafkasRecords(Difference found) =>
         [
             .. (found.KafkasResponse as FetchResponse)
                 ?.Responses.SelectMany(topic => topic.Partitions)
                 .Select(one => one.Records.GetValueOrDefault())
                 ?? [],
         ];
+
+    // A session's response omits the skipped partition. So this only checks that Kafka has filled the limit from several partitions.
+    private static bool IsAfterASkippedBatch(Difference found) =>
+        found.OurEntry is FetchResponse.PartitionData { Records.IsEmpty: true }
+        && ListKafkasRecords(found) is var sent
+        && sent.Count(records => !records.IsEmpty) > 1
+        && ((FetchRequest)found.Request).MaxBytes - sent.Sum(records => records.Length) < BatchLayout.HeaderSizeBytes;
+
+    private static bool HasFilledItsLimitWithAPart(Difference found)
+    {
+        ReadOnlyMemory<byte>[] sent = ListKafkasRecords(found);
         return sent.Sum(records => records.Length) == ((FetchRequest)found.Request).MaxBytes && sent.Any(IsCut);
 
         static bool IsCut(ReadOnlyMemory<byte> records)

@@ -15,7 +15,9 @@ internal static class PatternRequests
     // Names are mostly a letter and a digit, so a pattern is mostly one entry of each of these.
     private static readonly string[] Letters =
     [
-        .. @"t [T-U] . \w \W \D \S [s-u] [^a-s] []t] [[:alpha:]] [[:^lower:]] [[:upper:][:digit:]] \pL \p{Lu} \P{Ll} \p{^L}".Split(' '),
+        .. @"t [T-U] . \w \W \D \S [s-u] [^a-s] []t] [[:alpha:]] [[:^lower:]] [[:upper:][:digit:]] \pL \p{Lu} \p{^L}".Split(' '),
+        // After (?i), RE2 and the silo let this class match both cases, but RE2/J 1.7 does not.
+        @"(?-i:\P{Ll})",
         .. @"\Qt\E \x74 \x{e9} \164 (?i)T (?i:É) (?i)[^T] (?i:\p{Lu}) (?P<letter>t) (?:t|é)".Split(' '),
         .. @"\bt \Bt ^t (?m:^)t [t-[u]] (?U)\w+".Split(' '),
     ];
