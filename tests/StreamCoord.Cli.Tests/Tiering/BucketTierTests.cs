@@ -11,6 +11,27 @@ public sealed class BucketTierTests
     private const string Location = "s3://backups/prod";
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task ATieredTopic_CanBeCreatedAgain_AfterAnOutageOfTheBucket()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        using var data = new TemporaryDirectory();
+        await using S3Server bucket = await S3Server.StartAsync();
+        await using var link = new FaultyLink(bucket.Settings["Backup:S3:Endpoint"])
+        {
+            Refusal = request => request.Contains("/cluster") ? (507, "InsufficientStorage") : null,
+        };
+        await using Site site = await TieredSite.StartAsync(
+            Location,
+            data.Path,
+            new(bucket.Settings) { ["Backup:S3:Endpoint"] = link.Url }
+        );
+
+        Assert.Contains("Try again", (await site.TryAsync($"topics create cold {TieredSite.NothingLocal}")).Error);
+        link.Refusal = _ => null;
+        await Poll.ForAsync(() => site.TryAsync($"topics create cold {TieredSite.NothingLocal}"), made => made.Code == ExitCodes.Done);
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ABucketThatFails_StopsOnlyWhatNeedsIt()
     {
         Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
