@@ -27,6 +27,7 @@ public sealed class GrainMethodTests
         ["It names a saved change, which is removed once it is undone."] = "ILedShareGroupGrain.Restore ISavedChangesGrain.Remove",
         ["It repeats what an operator has said about a clock a moment before."] = "INodeClockGrain.Confirm",
         ["It only raises a counter."] = "ITreeCopyGrain.RaiseEpoch",
+        ["Only a standalone silo calls it, on itself. A cluster uses ITreeLeaseGrain.Report."] = "IZNodeTreeGrain.Touch",
         ["It acts on the present state, as the silo does by itself."] = "INodeTablesGrain.Commit",
         ["It changes only what a silo reports or logs."] =
             "INodeLoggingGrain.Alter ILedConsumerGroupGrain.ReportStreamsFailure IStreamsGroupGrain.ReportFailure IZNodeObserver "

@@ -32,7 +32,7 @@ internal static class GrainMethods
             + "ISharePartitionGrain.Wait ITopicKeeperGrain.Publish ITopicKeeperGrain.Undelete ITransactionGrain.End "
             + "ITransactionGrain.Enter ITransactionGrain.LeaveToTree ITransactionGrain.Maintain ITreeLeaseGrain.Report "
             + "IZNodeGrain.Activate IZNodeGrain.Pin IZNodeGrain.Unpin IZNodeTreeGrain.ResumeSession IZNodeTreeGrain.Submit "
-            + "IZNodeTreeGrain.Sync IZNodeTreeGrain.Touch ITopicImageGrain.Refresh"
+            + "IZNodeTreeGrain.Sync ITopicImageGrain.Refresh"
         ).Split(' ');
 
     public static string NameOf(MethodInfo method) => $"{method.DeclaringType!.Name}.{method.Name}";
