@@ -6,7 +6,6 @@ using StreamCoord.Grains.Recovery;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Grains.Transactions;
 using StreamCoord.Groups;
-using StreamCoord.TestSupport;
 using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
