@@ -91,7 +91,7 @@ internal sealed class App : IGrainReferenceRuntime
             return GrainCalls.Unavailable("No gateway accepts connections.");
         }
         (long id, AppCopies copies) = (++_lastCall, _cluster.Echoes.OfApps);
-        KeyValuePair<string, object>[] context = copies.ContextOf(request, id);
+        KeyValuePair<string, object>[] context = AppCopies.ContextOf(request, id);
         if (copies.Draw(request) is not { } plan)
         {
             // Later than the client's attempt timeout, so that it has tried again by then.

@@ -19,9 +19,12 @@ internal sealed class AppCopies(World world)
 
     public IEnumerable<(string Name, int Count)> Activity => _counts.Select(each => ($"copies of {each.Key}", each.Value));
 
-    /// <summary>Returns the request context for the current call.</summary>
-    public KeyValuePair<string, object>[] ContextOf(IInvokable request, long id) =>
-        IsOn && IsUnfenced(request) ? [.. RequestContext.Entries, new(UnfencedKey, id)] : [.. RequestContext.Entries];
+    /// <summary>
+    /// Returns the request context for the current call. Echoes may start while a call is on its way to a silo, so a call that must get
+    /// none is marked before then too.
+    /// </summary>
+    public static KeyValuePair<string, object>[] ContextOf(IInvokable request, long id) =>
+        IsUnfenced(request) ? [.. RequestContext.Entries, new(UnfencedKey, id)] : [.. RequestContext.Entries];
 
     /// <summary>Returns null if the call is sent once.</summary>
     public CopyPlan? Draw(IInvokable request)
@@ -42,7 +45,7 @@ internal sealed class AppCopies(World world)
     /// <summary>Returns true for an unfenced call that another silo has executed. ADR 0082 has that limit, so schedules omit it.</summary>
     public bool ExceedsLimits(SimulatedSilo silo, object grain)
     {
-        if (grain is not (ITopicGrain or ILedConsumerGroupGrain) || RequestContext.Get(UnfencedKey) is not long id)
+        if (_counts.Count == 0 || grain is not (ITopicGrain or ILedConsumerGroupGrain) || RequestContext.Get(UnfencedKey) is not long id)
         {
             return false;
         }
