@@ -34,6 +34,18 @@ public sealed class UnknownStateTests
         );
     }
 
+    [Fact]
+    public async Task Status_WithoutAMajority_DoesNotWaitForTheTopics()
+    {
+        (_answers["/v1/quorum"], _answers["/topics"]) = (FakeGateway.Unavailable, FakeGateway.Hangs);
+
+        ToolResult status = await RunAsync("cluster status");
+
+        Assert.Equal(ExitCodes.Refused, status.Code);
+        Assert.EndsWith("the partitions are unknown", status.Lines[0], StringComparison.Ordinal);
+        Assert.Contains("No majority", status.Out, StringComparison.Ordinal);
+    }
+
     [Theory]
     [InlineData("problems", "null", ExitCodes.Refused)]
     [InlineData("problems", "\"silo-silent\"", ExitCodes.Refused)]

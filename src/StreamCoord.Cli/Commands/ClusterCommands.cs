@@ -1,4 +1,5 @@
 using System.CommandLine;
+using System.Net;
 using System.Text.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
@@ -11,6 +12,8 @@ namespace StreamCoord.Cli.Commands;
 internal static class ClusterCommands
 {
     private static readonly Argument<int> Broker = new("broker") { Description = "The broker id." };
+
+    private static readonly TimeSpan ListingGrace = TimeSpan.FromSeconds(2);
 
     public static CommandGroup All() =>
         new(
@@ -54,10 +57,10 @@ internal static class ClusterCommands
         }
         KafkaBroker[] brokers = await call.ListAsync(v3 => v3.Brokers());
         HashSet<int> alive = [.. brokers.Select(broker => broker.BrokerId)];
-        List<PartitionPlacement> partitions = await ListPartitionsAsync(call);
         List<string> doubts = [];
-        // These wait for a silo that does not respond, so they run together.
-        Task<QuorumSummary?> describing = FindAsync(call, ClusterApi.Quorum(), "The quorum", doubts);
+        (QuorumSummary? quorum, List<PartitionPlacement>? listed) = await ReadPlacementAsync(call, doubts);
+        List<PartitionPlacement> partitions = listed ?? [];
+        // These come after the quorum: by the time that it has failed, the silo has noticed which others are silent.
         Task<Overview?> surveying = FindAsync(call, ClusterApi.Overview(), "The list of problems", doubts);
         IReadOnlyList<BrokerSummary> figures = (
             await FindAsync(call, BrokerApi.List().With(limit: 1000), "The state of the brokers", doubts)
@@ -71,8 +74,8 @@ internal static class ClusterCommands
                 broker.Host,
                 broker.Port,
                 broker.Rack,
-                partitions.Count(partition => partition.Leader == broker.BrokerId),
-                partitions.Count(partition => partition.Brokers.Contains(broker.BrokerId)),
+                listed?.Count(partition => partition.Leader == broker.BrokerId),
+                listed?.Count(partition => partition.Brokers.Contains(broker.BrokerId)),
                 figures.FirstOrDefault(each => each.Id == broker.BrokerId)?.Leaders,
                 figures.FirstOrDefault(each => each.Id == broker.BrokerId)?.Replicas,
                 figures.FirstOrDefault(each => each.Id == broker.BrokerId)?.Version
@@ -81,16 +84,15 @@ internal static class ClusterCommands
         string[] offline = NamesOf(partitions.Where(partition => !alive.Contains(partition.Leader)));
         string[] underReplicated = NamesOf(partitions.Where(partition => partition.IsUnderReplicated(alive)));
         string[] unknown = NamesOf(partitions.Where(partition => silent.Contains(partition.Leader)));
-        QuorumSummary? quorum = await describing;
         bool seesAll = await SeesAllTopicsAsync(call);
-        IReadOnlyList<Problem> listed = (await surveying)?.Problems ?? [];
+        IReadOnlyList<Problem> reported = (await surveying)?.Problems ?? [];
         doubts.AddRange(silent.Select(broker => $"Broker {broker} does not respond."));
         doubts.AddRange(
-            listed
+            reported
                 .Where(problem => IsFault(problem) || (problem.Kind is null && !seesAll) || (problem.Kind == "silo-silent" && silent is []))
                 .Select(problem => problem.Message)
         );
-        var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, partitions.Count, offline, underReplicated, quorum)
+        var status = new Status(brokers.FirstOrDefault()?.ClusterId, loads, listed?.Count, offline, underReplicated, quorum)
         {
             UnknownPartitions = unknown,
             SilentBrokers = silent,
@@ -107,6 +109,33 @@ internal static class ClusterCommands
         }
         bool hasVoterDown = quorum is not null && new QuorumView(quorum).HasVoterDown;
         return offline.Length + underReplicated.Length + doubts.Count == 0 && !hasVoterDown ? ExitCodes.Done : ExitCodes.Refused;
+    }
+
+    // A topic's grain may be on a silo that hangs. Without a majority, no silo can declare that one dead, so the list of partitions would
+    // wait for the whole timeout of a call. It is therefore given up when the quorum has failed.
+    private static async Task<(QuorumSummary?, List<PartitionPlacement>?)> ReadPlacementAsync(Invocation call, List<string> doubts)
+    {
+        using var patience = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
+        Task<List<PartitionPlacement>> listing = ListPartitionsAsync(call with { Stop = patience.Token });
+        QuorumSummary? quorum = null;
+        try
+        {
+            quorum = await call.FindAsync(ClusterApi.Quorum());
+        }
+        catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
+        {
+            doubts.Add($"The quorum could not be read: {refusal.Message}");
+            patience.CancelAfter(refusal.Status == HttpStatusCode.ServiceUnavailable ? ListingGrace : Timeout.InfiniteTimeSpan);
+        }
+        try
+        {
+            return (quorum, await listing);
+        }
+        catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
+        {
+            doubts.Add("The partitions could not be read in time.");
+            return (quorum, null);
+        }
     }
 
     // The other problems are those of clients, or do not keep the silos from serving.
@@ -176,10 +205,11 @@ internal static class ClusterCommands
     {
         (string[] offline, string[] underReplicated) = (status.OfflinePartitions, status.UnderReplicatedPartitions);
         writer.WriteLine(
-            $"Cluster {status.ClusterId}: "
-                + $"{Counted.Of(status.PartitionCount, "partition")}, "
-                + $"{offline.Length} without a leader, {underReplicated.Length} under-replicated"
-                + (status.UnknownPartitions.Length > 0 ? $", {status.UnknownPartitions.Length} unknown" : "")
+            status.PartitionCount is not { } count
+                ? $"Cluster {status.ClusterId}: the partitions are unknown"
+                : $"Cluster {status.ClusterId}: {Counted.Of(count, "partition")}, "
+                    + $"{offline.Length} without a leader, {underReplicated.Length} under-replicated"
+                    + (status.UnknownPartitions.Length > 0 ? $", {status.UnknownPartitions.Length} unknown" : "")
         );
         var columns = new Columns("BROKER", "ADDRESS", "RACK", "LEADERS", "REPLICAS", "VERSION");
         foreach (BrokerLoad broker in status.Brokers)
@@ -224,8 +254,8 @@ internal static class ClusterCommands
         string Host,
         int Port,
         string? Rack,
-        int Leaders,
-        int Replicas,
+        int? Leaders,
+        int? Replicas,
         int? AllLeaders,
         int? AllReplicas,
         string? Version
@@ -234,7 +264,7 @@ internal static class ClusterCommands
     private sealed record Status(
         string? ClusterId,
         BrokerLoad[] Brokers,
-        int PartitionCount,
+        int? PartitionCount,
         string[] OfflinePartitions,
         string[] UnderReplicatedPartitions,
         QuorumSummary? Quorum
