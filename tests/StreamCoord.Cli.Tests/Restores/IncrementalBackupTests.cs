@@ -314,13 +314,7 @@ public sealed class IncrementalBackupTests : IDisposable
     {
         Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
         await using S3Server s3 = await S3Server.StartAsync();
-        using var bucket = new AmazonS3Client(
-            s3.Settings["Backup:S3:AccessKeyId"],
-            s3.Settings["Backup:S3:SecretAccessKey"],
-            new AmazonS3Config { ServiceURL = s3.Settings["Backup:S3:Endpoint"], ForcePathStyle = true }
-        );
-        await bucket.PutBucketAsync(new PutBucketRequest { BucketName = "locked", ObjectLockEnabledForBucket = true }, Stop);
-        await LockNewObjectsAsync(days: 20);
+        using AmazonS3Client bucket = await CreateLockedBucketAsync(s3);
         await using var link = new FaultyLink(s3.Settings["Backup:S3:Endpoint"]);
         string config = await UseAsync("s3://locked", new(s3.Settings) { ["Backup:S3:Endpoint"] = link.Url });
         _settings["Backup:Incremental"] = $"{isIncremental}";
@@ -339,7 +333,7 @@ public sealed class IncrementalBackupTests : IDisposable
             }
             await BackUpAsync(site);
             // The server's clock cannot be set, so the later uploads get a longer lock instead.
-            await LockNewObjectsAsync(days: 60);
+            await LockNewObjectsAsync(bucket, days: 60);
             link.Refusal = request => request.Contains("?retention") ? (403, "AccessDenied") : null;
             await site.WriteAsync("orders", "b");
             await BackUpAsync(site);
@@ -371,23 +365,25 @@ public sealed class IncrementalBackupTests : IDisposable
         }
         await using Site restored = await RestoreAsync($"s3://locked --config {config}", tier);
         Assert.Equal("0:a 1:b 2:c", await restored.ReadAsync("orders"));
+    }
 
-        Task LockNewObjectsAsync(int days) =>
-            bucket.PutObjectLockConfigurationAsync(
-                new()
-                {
-                    BucketName = "locked",
-                    ObjectLockConfiguration = new()
-                    {
-                        ObjectLockEnabled = ObjectLockEnabled.Enabled,
-                        Rule = new()
-                        {
-                            DefaultRetention = new() { Days = days, Mode = ObjectLockRetentionMode.Compliance },
-                        },
-                    },
-                },
-                Stop
-            );
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ALockedBackup_OfATierInADirectory_IsAProblem()
+    {
+        Assert.SkipUnless(S3Server.IsInstalled, S3Server.Missing);
+        await using S3Server s3 = await S3Server.StartAsync();
+        using AmazonS3Client bucket = await CreateLockedBucketAsync(s3);
+        await UseAsync("s3://locked", s3.Settings);
+        _settings["Tier:Location"] = Directory.CreateDirectory(_files.Combine("tier")).FullName;
+        await using Site site = await StartAsync();
+        Assert.Contains("\"lock_failure\":null", await site.RunAsync("znodes get /streamcoord/backup_schedule"));
+
+        await site.RunAsync($"topics create orders {TieredSite.NothingLocal}");
+        await site.WriteAsync("orders", "a");
+        await TieredSite.AwaitLocalStartAsync(site, "orders", 1);
+        await BackUpAsync(site);
+
+        await Poll.ForAsync(() => site.TryAsync("problems"), found => found.Out.Contains("has no locks"));
     }
 
     [Fact, RunsIn(TestTier.Soak)]
@@ -440,6 +436,35 @@ public sealed class IncrementalBackupTests : IDisposable
         _settings["Backup:Target"] = target;
         return config;
     }
+
+    private static async Task<AmazonS3Client> CreateLockedBucketAsync(S3Server s3)
+    {
+        var bucket = new AmazonS3Client(
+            s3.Settings["Backup:S3:AccessKeyId"],
+            s3.Settings["Backup:S3:SecretAccessKey"],
+            new AmazonS3Config { ServiceURL = s3.Settings["Backup:S3:Endpoint"], ForcePathStyle = true }
+        );
+        await bucket.PutBucketAsync(new PutBucketRequest { BucketName = "locked", ObjectLockEnabledForBucket = true }, Stop);
+        await LockNewObjectsAsync(bucket, days: 20);
+        return bucket;
+    }
+
+    private static async Task LockNewObjectsAsync(AmazonS3Client bucket, int days) =>
+        await bucket.PutObjectLockConfigurationAsync(
+            new()
+            {
+                BucketName = "locked",
+                ObjectLockConfiguration = new()
+                {
+                    ObjectLockEnabled = ObjectLockEnabled.Enabled,
+                    Rule = new()
+                    {
+                        DefaultRetention = new() { Days = days, Mode = ObjectLockRetentionMode.Compliance },
+                    },
+                },
+            },
+            Stop
+        );
 
     private async Task BackUpToAsync(string target, Dictionary<string, string> store)
     {

@@ -19,12 +19,11 @@ internal sealed class TierLocks(TierSetup setup, TierFolder folder, TimeProvider
 
     private ConcurrentDictionary<string, ObjectLock> _seen = [];
 
-    /// <exception cref="IOException">A lock could not be read or extended.</exception>
+    /// <exception cref="IOException">A lock could not be read or extended, or the tier has records but cannot lock them.</exception>
     public async Task ExtendAsync(IBackupStore target, StoredBackup newest, CancellationToken stop)
     {
         if (
-            setup.Store is not IObjectLocks locks
-            || target is not IObjectLocks targetLocks
+            target is not IObjectLocks targetLocks
             || await targetLocks.FindLockAsync(newest.Name, stop) is not { } needed
             || needed.Until <= time.GetUtcNow()
         )
@@ -49,6 +48,9 @@ internal sealed class TierLocks(TierSetup setup, TierFolder folder, TimeProvider
 
         async ValueTask LockAsync(string key, CancellationToken ended)
         {
+            IObjectLocks locks =
+                setup.Store as IObjectLocks
+                ?? throw new IOException($"The backup is locked, but the tier '{setup.Location}' is a directory, which has no locks.");
             ObjectLock? present =
                 _seen.GetValueOrDefault(key) is { } known && known.Covers(needed)
                     ? known

@@ -94,7 +94,7 @@ internal sealed partial class ScheduledBackups(
         : Progress?.LockFailure is { } unlocked
             ? $"The objects of a backup may be locked for a shorter time than its manifest. {unlocked} "
                 + "Allow s3:GetObjectRetention and s3:PutObjectRetention, or in Azure to set immutability policies. "
-                + "The tier's bucket needs Object Lock too."
+                + "A tier must be in a bucket with Object Lock too."
         : null;
 
     protected override Task StartAsync()
