@@ -8,7 +8,7 @@ namespace StreamCoord;
 /// Asserts conditions that only a bug can violate. Also checked in Release, because stopping a partition is safer than continuing with a
 /// corrupt log.
 /// </summary>
-public static class Invariant
+internal static class Invariant
 {
     /// <summary>Throws <see cref="InvariantBrokenException"/>, naming the condition, when it does not hold.</summary>
     public static void Holds(

@@ -1,7 +1,7 @@
 namespace StreamCoord;
 
 /// <summary>An invariant was violated, which indicates a bug. Never catch it and continue.</summary>
-public sealed class InvariantBrokenException : Exception
+internal sealed class InvariantBrokenException : Exception
 {
     /// <summary>Creates the exception without a message.</summary>
     public InvariantBrokenException() { }

@@ -36,7 +36,7 @@ public sealed class GatewayHost : IAsyncDisposable
 
     public FakeCluster Cluster { get; }
 
-    public FakeCoordination Coordination { get; }
+    internal FakeCoordination Coordination { get; }
 
     /// <summary>The setting that enables ACL checks.</summary>
     public static (string Key, string Value) Authorized => ("Authorized", "true");
@@ -98,9 +98,9 @@ public sealed class GatewayHost : IAsyncDisposable
 
     public IEnumerable<RouteEndpoint> Endpoints => _app.Services.GetRequiredService<EndpointDataSource>().Endpoints.OfType<RouteEndpoint>();
 
-    public FakeBrokers Brokers => _app.Services.GetRequiredService<FakeBrokers>();
+    internal FakeBrokers Brokers => _app.Services.GetRequiredService<FakeBrokers>();
 
-    public FakeBackups Backups => _app.Services.GetRequiredService<FakeBackups>();
+    internal FakeBackups Backups => _app.Services.GetRequiredService<FakeBackups>();
 
     public void BeginStop() => _app.Services.GetRequiredService<IHostApplicationLifetime>().StopApplication();
 

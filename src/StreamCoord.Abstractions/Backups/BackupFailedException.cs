@@ -1,4 +1,4 @@
 namespace StreamCoord.Backups;
 
 /// <summary>A backup could not be completed.</summary>
-public sealed class BackupFailedException(string message) : Exception(message);
+internal sealed class BackupFailedException(string message) : Exception(message);

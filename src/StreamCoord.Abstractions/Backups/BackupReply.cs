@@ -7,4 +7,4 @@ namespace StreamCoord.Backups;
 /// </param>
 /// <param name="Message">The error message; null on success.</param>
 /// <param name="Backup">The backup, which the caller must dispose; null on failure.</param>
-public sealed record BackupReply(ErrorCode Error, string? Message, IBackup? Backup);
+internal sealed record BackupReply(ErrorCode Error, string? Message, IBackup? Backup);

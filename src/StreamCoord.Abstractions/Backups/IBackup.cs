@@ -4,7 +4,7 @@ namespace StreamCoord.Backups;
 /// A backup whose snapshot point is recorded but whose data is not yet copied. Protects that data from retention and compaction until
 /// disposed. Not thread-safe.
 /// </summary>
-public interface IBackup : IAsyncDisposable
+internal interface IBackup : IAsyncDisposable
 {
     /// <summary>The last znode transaction in the backup.</summary>
     Zxid Zxid { get; }

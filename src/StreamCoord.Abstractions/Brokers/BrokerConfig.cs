@@ -9,7 +9,7 @@ namespace StreamCoord.Brokers;
 /// <param name="Default">The default value; null if the config is always set.</param>
 /// <param name="Documentation">A one-sentence description.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.BrokerConfig")]
-public sealed record BrokerConfig(
+internal sealed record BrokerConfig(
     [property: Id(0)] string Name,
     [property: Id(1)] TopicConfigType Type,
     [property: Id(2)] string Value,

@@ -4,7 +4,7 @@ namespace StreamCoord.Brokers;
 /// <param name="Name">Kafka's name.</param>
 /// <param name="Use">The level of support.</param>
 /// <param name="Documentation">One sentence that gives the config's effect, the equivalent option, or why it is unsupported.</param>
-public sealed record BrokerConfigDefinition(string Name, BrokerConfigUse Use, string Documentation)
+internal sealed record BrokerConfigDefinition(string Name, BrokerConfigUse Use, string Documentation)
 {
     /// <summary>Validates a value and returns an error message or null. Not set if any value is valid.</summary>
     public Func<string, string?>? CheckValue { get; init; }

@@ -8,7 +8,7 @@ namespace StreamCoord.Brokers;
 /// Kafka's broker configs and how the service supports each. Used to validate dynamic changes and to generate the documentation. Topic
 /// defaults are derived from <see cref="TopicConfigs"/>.
 /// </summary>
-public static class BrokerConfigTable
+internal static class BrokerConfigTable
 {
 #pragma warning disable CS1591 // Each constant is documented in its definition below.
     public const string AutoCreateTopics = "auto.create.topics.enable";

@@ -1,7 +1,7 @@
 namespace StreamCoord.Brokers;
 
 /// <summary>How the service supports a Kafka broker config.</summary>
-public enum BrokerConfigUse
+internal enum BrokerConfigUse
 {
     /// <summary>Supported and can be changed at run time.</summary>
     Changeable,

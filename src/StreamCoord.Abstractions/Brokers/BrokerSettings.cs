@@ -7,7 +7,7 @@ namespace StreamCoord.Brokers;
 /// The broker configs set on this silo, in order of precedence: per-broker, cluster-wide, startup options. Topics inherit the configs that
 /// they do not set. Immutable.
 /// </summary>
-public sealed class BrokerSettings
+internal sealed class BrokerSettings
 {
     private static readonly IReadOnlyDictionary<string, string> Nothing = new Dictionary<string, string>();
 
@@ -113,4 +113,4 @@ public sealed class BrokerSettings
 /// <param name="Value">The value.</param>
 /// <param name="Source">Where it is set.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.SetConfig")]
-public sealed record SetConfig([property: Id(0)] string Name, [property: Id(1)] string Value, [property: Id(2)] ConfigSource Source);
+internal sealed record SetConfig([property: Id(0)] string Name, [property: Id(1)] string Value, [property: Id(2)] ConfigSource Source);

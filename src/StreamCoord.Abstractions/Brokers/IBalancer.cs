@@ -1,7 +1,7 @@
 namespace StreamCoord.Brokers;
 
 /// <summary>When the cluster moves replicas by itself.</summary>
-public enum BalanceMode
+internal enum BalanceMode
 {
     /// <summary>Never.</summary>
     Off,
@@ -17,7 +17,7 @@ public enum BalanceMode
 /// Shows and controls healing and balancing. Thread-safe. Changes are idempotent and durable, and take effect within seconds. Calls throw
 /// <see cref="IOException"/> while the znode tree or the controller is unavailable.
 /// </summary>
-public interface IBalancer
+internal interface IBalancer
 {
     /// <summary>Returns the settings and the progress.</summary>
     Task<BalanceStatus> DescribeAsync();
@@ -50,7 +50,7 @@ public interface IBalancer
 /// <param name="Drained">The brokers that get no replicas, because they were drained.</param>
 /// <param name="Work">The running moves. The totals include the moves that have not started.</param>
 /// <param name="SecondsLeft">An estimate from the rate so far; null if there is none.</param>
-public sealed record BalanceStatus(
+internal sealed record BalanceStatus(
     BalanceMode Mode,
     bool IsPaused,
     long BytesPerSecond,
@@ -67,7 +67,7 @@ public sealed record BalanceStatus(
 /// <param name="Waiting">Why some or all moves are not planned yet, or null.</param>
 /// <param name="Unmet">A sentence for each goal that cannot be met.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.BalancePlan")]
-public sealed record BalancePlan(
+internal sealed record BalancePlan(
     [property: Id(0)] BalanceMove[] Moves,
     [property: Id(1)] int MovesLeft,
     [property: Id(2)] long BytesLeft,
@@ -83,7 +83,7 @@ public sealed record BalancePlan(
 /// <param name="Reason">Why, in words.</param>
 /// <param name="BytesLeft">What it still has to copy.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.BalanceMove")]
-public sealed record BalanceMove(
+internal sealed record BalanceMove(
     [property: Id(0)] string Topic,
     [property: Id(1)] int Partition,
     [property: Id(2)] int[] From,

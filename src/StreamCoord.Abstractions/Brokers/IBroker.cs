@@ -1,7 +1,7 @@
 namespace StreamCoord.Brokers;
 
 /// <summary>Describes this silo as a Kafka broker for admin clients. Only the configs change at run time. Thread-safe.</summary>
-public interface IBroker
+internal interface IBroker
 {
     /// <summary>The broker id.</summary>
     NodeId NodeId { get; }

@@ -1,7 +1,7 @@
 namespace StreamCoord.Brokers;
 
 /// <summary>Moves all replicas off a broker before it is decommissioned. Thread-safe.</summary>
-public interface IBrokerDrain
+internal interface IBrokerDrain
 {
     /// <summary>
     /// Starts reassigning the broker's replicas to live brokers with few replicas; reassignments in progress continue. Completes when the
@@ -21,4 +21,4 @@ public interface IBrokerDrain
 /// </param>
 /// <param name="Message">The error message; null on success.</param>
 /// <param name="PartitionsLeft">The number of partitions still to move off the broker.</param>
-public sealed record DrainReply(ErrorCode Error, string? Message, int PartitionsLeft);
+internal sealed record DrainReply(ErrorCode Error, string? Message, int PartitionsLeft);

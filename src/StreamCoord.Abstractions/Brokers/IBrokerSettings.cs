@@ -3,7 +3,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Brokers;
 
 /// <summary>This silo's view of the broker configs. Thread-safe.</summary>
-public interface IBrokerSettings
+internal interface IBrokerSettings
 {
     /// <summary>The settings in effect on this silo.</summary>
     BrokerSettings Current { get; }

@@ -1,7 +1,7 @@
 namespace StreamCoord.Brokers;
 
 /// <summary>This silo's view of the live brokers registered in the znode tree. Never blocks. Thread-safe.</summary>
-public interface IBrokers
+internal interface IBrokers
 {
     /// <summary>The live brokers, ordered by id. Always includes this silo.</summary>
     IReadOnlyList<LiveBroker> Alive { get; }

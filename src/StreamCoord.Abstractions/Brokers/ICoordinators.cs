@@ -3,7 +3,7 @@ namespace StreamCoord.Brokers;
 /// <summary>
 /// This silo's view of which node coordinates a group or transactional id. Other nodes forward requests to that node. Thread-safe.
 /// </summary>
-public interface ICoordinators
+internal interface ICoordinators
 {
     /// <summary>The leader of the coordinator's partition, which may be down.</summary>
     /// <param name="topicName">A topic of <see cref="Groups.CoordinatorTopics"/>.</param>

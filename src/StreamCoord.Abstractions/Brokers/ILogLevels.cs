@@ -3,7 +3,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Brokers;
 
 /// <summary>The log levels of each silo, with Kafka's names. A change lasts until that silo restarts. Checks no permissions.</summary>
-public interface ILogLevels
+internal interface ILogLevels
 {
     /// <summary>Returns a silo's loggers by name.</summary>
     /// <exception cref="IOException">The silo is down.</exception>
@@ -19,4 +19,4 @@ public interface ILogLevels
 /// <param name="Level">The lowest level that it writes: TRACE, DEBUG, INFO, WARN, ERROR, FATAL or OFF.</param>
 /// <param name="IsChanged">Whether that was set for this name while the silo runs.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.LoggerLevel")]
-public sealed record LoggerLevel([property: Id(0)] string Name, [property: Id(1)] string Level, [property: Id(2)] bool IsChanged);
+internal sealed record LoggerLevel([property: Id(0)] string Name, [property: Id(1)] string Level, [property: Id(2)] bool IsChanged);

@@ -4,7 +4,7 @@ namespace StreamCoord.Brokers;
 /// The silos that store the cluster's membership and leadership. Registered only in a cluster without a database. Calls are idempotent, and
 /// throw <see cref="System.Data.Common.DbException"/> while a majority of the voters is unavailable.
 /// </summary>
-public interface IQuorum
+internal interface IQuorum
 {
     /// <summary>Describes the members as the quorum's leader sees them.</summary>
     Task<QuorumDescription> DescribeAsync();
@@ -20,7 +20,7 @@ public interface IQuorum
 /// <param name="Term">The Raft term.</param>
 /// <param name="CommitIndex">The last committed log index.</param>
 /// <param name="Members">The voters and observers, by node id.</param>
-public sealed record QuorumDescription(long Term, long CommitIndex, IReadOnlyList<QuorumNode> Members);
+internal sealed record QuorumDescription(long Term, long CommitIndex, IReadOnlyList<QuorumNode> Members);
 
 /// <summary>A member of the quorum.</summary>
 /// <param name="Node">Its node id.</param>
@@ -28,7 +28,7 @@ public sealed record QuorumDescription(long Term, long CommitIndex, IReadOnlyLis
 /// <param name="IsVoter">Whether it votes.</param>
 /// <param name="IsLeader">Whether it leads the quorum.</param>
 /// <param name="IsLive">Whether it has responded to the leader in the last few seconds.</param>
-public sealed record QuorumNode(NodeId Node, string Address, bool IsVoter, bool IsLeader, bool IsLive)
+internal sealed record QuorumNode(NodeId Node, string Address, bool IsVoter, bool IsLeader, bool IsLive)
 {
     /// <summary>The id of its data directory.</summary>
     public Guid DirectoryId { get; init; }

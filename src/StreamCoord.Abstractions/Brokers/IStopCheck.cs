@@ -1,7 +1,7 @@
 namespace StreamCoord.Brokers;
 
 /// <summary>Finds out whether the cluster can do without a broker now. Thread-safe.</summary>
-public interface IStopCheck
+internal interface IStopCheck
 {
     /// <summary>Checks the quorum and every partition, as they are stored now. Returns null if the cluster has no such broker.</summary>
     Task<StopVerdict?> CheckAsync(NodeId broker);
@@ -10,4 +10,4 @@ public interface IStopCheck
 /// <summary>What stopping a broker would do. The sentences count partitions, and name none. Immutable.</summary>
 /// <param name="Obstacles">What would stop working only because another broker is down or behind. Empty if it is safe to stop.</param>
 /// <param name="Warnings">What stops working whenever this broker is down, because it has too few replicas or voters.</param>
-public sealed record StopVerdict(IReadOnlyList<string> Obstacles, IReadOnlyList<string> Warnings);
+internal sealed record StopVerdict(IReadOnlyList<string> Obstacles, IReadOnlyList<string> Warnings);

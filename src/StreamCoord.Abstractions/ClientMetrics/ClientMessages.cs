@@ -9,7 +9,7 @@ namespace StreamCoord.ClientMetrics;
 /// <param name="Address">Its IP address.</param>
 /// <param name="Port">The port of its connection.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ClientInstance")]
-public sealed record ClientInstance(
+internal sealed record ClientInstance(
     [property: Id(0)] Guid Id,
     [property: Id(1)] string User,
     [property: Id(2)] string ClientId,
@@ -35,21 +35,21 @@ public sealed record ClientInstance(
 /// <param name="SubscriptionId">Changes with the metrics and the interval. Every silo computes the same one.</param>
 /// <param name="Metrics">Prefixes of metric names, or only <c>*</c>; empty if the client is to push nothing.</param>
 /// <param name="IntervalMs">The time between pushes, or until it asks again.</param>
-public sealed record PushOrder(int SubscriptionId, IReadOnlyList<string> Metrics, int IntervalMs);
+internal sealed record PushOrder(int SubscriptionId, IReadOnlyList<string> Metrics, int IntervalMs);
 
 /// <summary>A client's metrics of one interval.</summary>
 /// <param name="SubscriptionId">That of its <see cref="PushOrder"/>.</param>
 /// <param name="IsLast">Whether the client is closing.</param>
 /// <param name="Compression">The codec's number, as in a record batch.</param>
 /// <param name="Payload">OpenTelemetry's MetricsData.</param>
-public sealed record MetricsPush(int SubscriptionId, bool IsLast, sbyte Compression, ReadOnlyMemory<byte> Payload);
+internal sealed record MetricsPush(int SubscriptionId, bool IsLast, sbyte Compression, ReadOnlyMemory<byte> Payload);
 
 /// <summary>A latency that a client has measured. Where it reports one per broker or thread, this is the highest.</summary>
 /// <param name="Kind">request, queue, fetch, commit or rebalance.</param>
 /// <param name="AverageMs">Null if it is not reported.</param>
 /// <param name="MaxMs">Null if it is not reported.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ClientLatency")]
-public sealed record ClientLatency([property: Id(0)] string Kind, [property: Id(1)] double? AverageMs, [property: Id(2)] double? MaxMs);
+internal sealed record ClientLatency([property: Id(0)] string Kind, [property: Id(1)] double? AverageMs, [property: Id(2)] double? MaxMs);
 
 /// <summary>What a silo knows of a client.</summary>
 /// <param name="Client">The client.</param>
@@ -58,7 +58,7 @@ public sealed record ClientLatency([property: Id(0)] string Kind, [property: Id(
 /// <param name="HasClosed">Whether it has made its last push.</param>
 /// <param name="Latencies">The latest of each kind that it has reported.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ClientReport")]
-public sealed record ClientReport(
+internal sealed record ClientReport(
     [property: Id(0)] ClientInstance Client,
     [property: Id(1)] NodeId Broker,
     [property: Id(2)] long IdleMs,

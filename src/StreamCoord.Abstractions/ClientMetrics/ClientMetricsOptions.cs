@@ -3,7 +3,7 @@ using StreamCoord.Configuration;
 namespace StreamCoord.ClientMetrics;
 
 /// <summary>The limits of the metrics that Kafka clients push. Immutable.</summary>
-public sealed class ClientMetricsOptions
+internal sealed class ClientMetricsOptions
 {
     /// <summary>
     /// The largest push, which may decompress to four times that. The default is Kafka's, and then fits a collector's default limit.

@@ -4,7 +4,7 @@ namespace StreamCoord.ClientMetrics;
 /// Receives the metrics of Kafka clients (KIP-714), and forwards them to the OpenTelemetry collector. A client can use any silo for each
 /// request. One per silo; thread-safe.
 /// </summary>
-public interface IClientMetrics
+internal interface IClientMetrics
 {
     /// <summary>Returns what a client is to push. The result is null if the client has asked before its interval is over.</summary>
     Task<PushOrder?> SubscribeAsync(ClientInstance client);

@@ -3,10 +3,10 @@ using StreamCoord.Topics;
 namespace StreamCoord.ClientMetrics;
 
 /// <summary>One configuration of a client metrics subscription.</summary>
-public sealed record SubscriptionConfig(string Name, TopicConfigType Type, string Default, string Documentation);
+internal sealed record SubscriptionConfig(string Name, TopicConfigType Type, string Default, string Documentation);
 
 /// <summary>The configurations of a client metrics subscription, with Kafka's names.</summary>
-public static class SubscriptionConfigs
+internal static class SubscriptionConfigs
 {
     /// <summary>The prefixes of the wanted metrics' names.</summary>
     public const string Metrics = "metrics";

@@ -8,7 +8,7 @@ namespace StreamCoord.Clocks;
 /// </summary>
 /// <param name="system">The system clock.</param>
 /// <param name="onSet">Called with the size of each detected wall clock adjustment.</param>
-public sealed class ServiceClock(TimeProvider system, Action<TimeSpan> onSet) : TimeProvider
+internal sealed class ServiceClock(TimeProvider system, Action<TimeSpan> onSet) : TimeProvider
 {
     /// <summary>A longer pause between reading the two clocks could look like an adjustment, so the read is retried.</summary>
     private static readonly TimeSpan ReadingMax = TimeSpan.FromMilliseconds(ClockSettings.ToleranceMs / 5);

@@ -4,7 +4,7 @@ using System.Text;
 namespace StreamCoord;
 
 /// <summary>Extension methods for <see cref="ErrorCode"/>.</summary>
-public static class ErrorCodes
+internal static class ErrorCodes
 {
     private static readonly FrozenDictionary<ErrorCode, string> WireNames = Enum.GetValues<ErrorCode>()
         .ToFrozenDictionary(code => code, code => ToUpperSnake(code.ToString()));

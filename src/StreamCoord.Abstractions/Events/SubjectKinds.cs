@@ -1,7 +1,7 @@
 namespace StreamCoord.Events;
 
 /// <summary>What an event can be about.</summary>
-public static class SubjectKinds
+internal static class SubjectKinds
 {
     /// <summary>A topic or one of its partitions.</summary>
     public const string Topic = "topic";

@@ -4,7 +4,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Figures;
 
 /// <summary>The cluster's topics and groups by name, and the nodes that responded, at one time. Immutable.</summary>
-public sealed record ClusterSnapshot(
+internal sealed record ClusterSnapshot(
     long TimestampMs,
     IReadOnlyDictionary<string, TopicFigures> Topics,
     IReadOnlyDictionary<string, GroupFigures> Groups,
@@ -33,14 +33,14 @@ public sealed record ClusterSnapshot(
 }
 
 /// <summary>A topic with the log of each partition, which is null if its leader has not reported it.</summary>
-public sealed record TopicFigures(TopicDescription Topic, IReadOnlyList<LogFigures?> Logs, Throughput Rates)
+internal sealed record TopicFigures(TopicDescription Topic, IReadOnlyList<LogFigures?> Logs, Throughput Rates)
 {
     /// <summary>The size of the leaders' logs.</summary>
     public long SizeBytes { get; } = Logs.Sum(log => log?.SizeBytes ?? 0);
 }
 
 /// <summary>A group with its committed offsets.</summary>
-public sealed record GroupFigures(string Name, GroupState State, int Members, IReadOnlyList<CommittedLag> Lags)
+internal sealed record GroupFigures(string Name, GroupState State, int Members, IReadOnlyList<CommittedLag> Lags)
 {
     /// <summary>The partitions that its members are assigned, but have committed no offset in. Each is given as if it were at 0.</summary>
     public IReadOnlyList<CommittedLag> Uncommitted { get; init; } = [];
@@ -70,7 +70,7 @@ public sealed record GroupFigures(string Name, GroupState State, int Members, IR
 /// <param name="Completed">The records that it has completed.</param>
 /// <param name="Retries">Its failed deliveries after which a record was kept.</param>
 /// <param name="Failures">The records that it has given up on.</param>
-public sealed record QueueLevels(IReadOnlyList<CommittedLag> Starts, long? Depth, long Completed, long Retries, long Failures)
+internal sealed record QueueLevels(IReadOnlyList<CommittedLag> Starts, long? Depth, long Completed, long Retries, long Failures)
 {
     /// <summary>The parts of <see cref="Depth"/>, by topic.</summary>
     public IReadOnlyDictionary<string, long?> DepthByTopic { get; init; } = new Dictionary<string, long?>();
@@ -82,7 +82,7 @@ public sealed record QueueLevels(IReadOnlyList<CommittedLag> Starts, long? Depth
 /// <param name="Committed">The committed offset.</param>
 /// <param name="Log">Null if the leader has not reported it.</param>
 /// <param name="OldestMs">The timestamp of the next record to read; null if there is none or it is unknown.</param>
-public sealed record CommittedLag(string Group, TopicPartition Partition, Offset Committed, LogFigures? Log, long? OldestMs)
+internal sealed record CommittedLag(string Group, TopicPartition Partition, Offset Committed, LogFigures? Log, long? OldestMs)
 {
     /// <summary>The retained offsets from the committed one to the high watermark.</summary>
     public long Records => Log is null ? 0 : Count(Committed, Log.Start, Log.End);

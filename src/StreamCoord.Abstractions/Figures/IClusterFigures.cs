@@ -1,7 +1,7 @@
 namespace StreamCoord.Figures;
 
 /// <summary>The sizes, rates and lag of the whole cluster. Checks no permissions. Thread-safe.</summary>
-public interface IClusterFigures
+internal interface IClusterFigures
 {
     /// <summary>Returns a recent snapshot, which callers share. It lacks the figures of nodes that did not respond.</summary>
     Task<ClusterSnapshot> ReadAsync();
@@ -15,14 +15,14 @@ public interface IClusterFigures
 }
 
 /// <summary>Points at equal steps, oldest first.</summary>
-public sealed record FigureSeries(int StepMs, IReadOnlyList<FigurePoint> Points);
+internal sealed record FigureSeries(int StepMs, IReadOnlyList<FigurePoint> Points);
 
 /// <summary>One step of a series.</summary>
 /// <param name="TimestampMs">The end of the step.</param>
 /// <param name="Rates">The average over the step. For a share group, the three are completions, retries and failures.</param>
 /// <param name="Level">The size in bytes, a group's lag in records, or a share group's depth.</param>
 /// <param name="LagSeconds">A group's lag in time.</param>
-public readonly record struct FigurePoint(long TimestampMs, Throughput Rates, long Level, long LagSeconds)
+internal readonly record struct FigurePoint(long TimestampMs, Throughput Rates, long Level, long LagSeconds)
 {
     /// <summary>Whether the group had unread records of an unknown age. <see cref="LagSeconds"/> is then 0.</summary>
     public bool IsAgeUnknown { get; init; }

@@ -1,7 +1,7 @@
 namespace StreamCoord.Figures;
 
 /// <summary>The figures that mirrors and the tier record over time. Checks no permissions. Thread-safe.</summary>
-public interface IGaugeHistory
+internal interface IGaugeHistory
 {
     /// <summary>Returns the last hour or week of each gauge. A point's level is -1 where it is unknown.</summary>
     /// <param name="names">Names from <see cref="GaugeNames"/>.</param>
@@ -11,7 +11,7 @@ public interface IGaugeHistory
 }
 
 /// <summary>The names of the gauges. Their hashes are stored.</summary>
-public static class GaugeNames
+internal static class GaugeNames
 {
     /// <summary>The bytes of tiered topics on their leaders' disks.</summary>
     public const string TierLocal = "tier/local";

@@ -18,7 +18,7 @@ public readonly record struct Throughput(
 
 /// <summary>A leader's log start offset, high watermark and size.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.LogFigures")]
-public sealed record LogFigures(
+internal sealed record LogFigures(
     [property: Id(0)] TopicId TopicId,
     [property: Id(1)] int Partition,
     [property: Id(2)] Offset Start,
@@ -28,7 +28,7 @@ public sealed record LogFigures(
 
 /// <summary>A node's disk space, and the open transactions that it coordinates.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.NodeHealth")]
-public sealed record NodeHealth(
+internal sealed record NodeHealth(
     [property: Id(0)] long? DiskFreeBytes,
     [property: Id(1)] long? DiskTotalBytes,
     [property: Id(3)] IReadOnlyList<TransactionAge> Transactions
@@ -72,7 +72,7 @@ public sealed record NodeHealth(
 
 /// <summary>A task of a stream processor. The application's id is also the name of its group.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ProcessorTask")]
-public sealed partial record ProcessorTask([property: Id(0)] string Application, [property: Id(1)] long ProducerId)
+internal sealed partial record ProcessorTask([property: Id(0)] string Application, [property: Id(1)] long ProducerId)
 {
     /// <summary>Returns null unless the transactional id has the form of a task's, such as shop-0_1.</summary>
     public static ProcessorTask? Of(string transactionalId, long producerId) =>
@@ -84,4 +84,4 @@ public sealed partial record ProcessorTask([property: Id(0)] string Application,
 
 /// <summary>How long a transaction has been open.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.TransactionAge")]
-public sealed record TransactionAge([property: Id(0)] string TransactionalId, [property: Id(1)] long AgeMs);
+internal sealed record TransactionAge([property: Id(0)] string TransactionalId, [property: Id(1)] long AgeMs);

@@ -5,7 +5,7 @@ namespace StreamCoord.Figures;
 /// <param name="Tolerated">What it has allowed only because of <c>Authorization:ReportOnly</c>.</param>
 /// <param name="IsCut">Whether there were more such requests than it keeps.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.SiloSecurity")]
-public sealed record SiloSecurity(
+internal sealed record SiloSecurity(
     [property: Id(0)] IReadOnlyList<PortAccess> Ports,
     [property: Id(1)] IReadOnlyList<ToleratedRequest> Tolerated,
     [property: Id(2)] bool IsCut
@@ -19,7 +19,7 @@ public sealed record SiloSecurity(
 /// <param name="Anonymous">What a client can do there without a login.</param>
 /// <param name="Remedy">The options that close it; null if it is closed.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.PortAccess")]
-public sealed record PortAccess(
+internal sealed record PortAccess(
     [property: Id(0)] string Protocol,
     [property: Id(1)] string Address,
     [property: Id(2)] bool IsEncrypted,

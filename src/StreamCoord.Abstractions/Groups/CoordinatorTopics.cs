@@ -1,7 +1,7 @@
 namespace StreamCoord.Groups;
 
 /// <summary>The internal topics that coordinators keep their state in.</summary>
-public static class CoordinatorTopics
+internal static class CoordinatorTopics
 {
     /// <summary>Groups and their offsets; the name is Kafka's.</summary>
     public const string ConsumerOffsets = "__consumer_offsets";

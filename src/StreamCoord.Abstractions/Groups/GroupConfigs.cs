@@ -7,7 +7,7 @@ namespace StreamCoord.Groups;
 /// <summary>
 /// The configurations that groups may set (Kafka's resource type 32). Defaults and ranges come from the options. Immutable.
 /// </summary>
-public sealed class GroupConfigs
+internal sealed class GroupConfigs
 {
 #pragma warning disable CS1591 // Each constant is documented in its definition below.
     public const string ConsumerHeartbeatIntervalMs = "consumer.heartbeat.interval.ms";

@@ -4,7 +4,7 @@ namespace StreamCoord.Groups;
 /// Maps group ids to grain keys. The two are equal except for the empty group id, which legacy clients commit offsets to: a grain key
 /// cannot be empty.
 /// </summary>
-public static class GroupKey
+internal static class GroupKey
 {
     private const string WithoutName = "\0";
 

@@ -5,7 +5,7 @@ using System.Security.Cryptography.X509Certificates;
 namespace StreamCoord.Logins;
 
 /// <summary>Reads certificates and keys as CAs hand them out. Throws <see cref="CryptographicException"/> if it cannot.</summary>
-public static class CertificateFiles
+internal static class CertificateFiles
 {
     /// <summary>Reads one or more certificates in PEM, or one in DER.</summary>
     public static X509Certificate2Collection ReadAll(byte[] content)

@@ -10,7 +10,7 @@ namespace StreamCoord.Logins;
 /// block a thread to download a missing issuer from a URL that the peer has chosen.
 /// </remarks>
 /// <param name="trusted">The only certificates to trust; null for the CAs of the system.</param>
-public sealed class CertificateTrust(X509Certificate2Collection? trusted)
+internal sealed class CertificateTrust(X509Certificate2Collection? trusted)
 {
     private const X509ChainStatusFlags Unrooted = X509ChainStatusFlags.PartialChain | X509ChainStatusFlags.UntrustedRoot;
 

@@ -13,7 +13,7 @@ namespace StreamCoord.Logins;
 /// Request: <c>SCL1</c>, the user, the password. Reply: one byte (1 for success) and a string. Strings have a two-byte big-endian length
 /// prefix.
 /// </remarks>
-public static class GatewayLogin
+internal static class GatewayLogin
 {
     /// <summary>The Orleans <c>RequestContext</c> key of the login token.</summary>
     public const string CallerKey = "StreamCoord.Caller";

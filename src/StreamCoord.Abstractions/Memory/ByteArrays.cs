@@ -6,7 +6,7 @@ namespace StreamCoord.Memory;
 /// Provides arrays for records and requests from the shared pool. Large arrays are garbage collected instead, because the pool would retain
 /// one per thread long after the memory is needed elsewhere. Thread-safe.
 /// </summary>
-public static class ByteArrays
+internal static class ByteArrays
 {
     /// <summary>The largest pooled size: 8 MiB, the most that a consumer fetches from a partition at once.</summary>
     public const int PooledBytesMax = 8 * 1024 * 1024;

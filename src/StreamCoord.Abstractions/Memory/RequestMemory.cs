@@ -11,7 +11,7 @@ namespace StreamCoord.Memory;
 /// </remarks>
 /// <param name="bytesMax">The total budget.</param>
 /// <param name="patience">How long a request waits for memory, and how long a client may stall while others wait for its memory.</param>
-public sealed class RequestMemory(long bytesMax, TimeSpan patience)
+internal sealed class RequestMemory(long bytesMax, TimeSpan patience)
 {
     /// <summary>The memory a connection may use without a reservation: 64 KiB, one socket block.</summary>
     public const int UncountedBytes = 64 * 1024;

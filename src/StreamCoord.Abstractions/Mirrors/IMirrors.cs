@@ -3,7 +3,7 @@ using StreamCoord.Backups;
 namespace StreamCoord.Mirrors;
 
 /// <summary>Manages the mirrors of other clusters. Thread-safe. Changes are durable. Calls throw <see cref="MirrorException"/>.</summary>
-public interface IMirrors
+internal interface IMirrors
 {
     /// <summary>Describes all mirrors, by name.</summary>
     Task<IReadOnlyList<MirrorStatus>> ListAsync();
@@ -16,7 +16,7 @@ public interface IMirrors
 }
 
 /// <summary>What to do with a mirror.</summary>
-public enum MirrorAction
+internal enum MirrorAction
 {
     /// <summary>Nothing.</summary>
     Describe,
@@ -45,7 +45,7 @@ public enum MirrorAction
 
 /// <summary>A request to a mirror. Without topics, it applies to all topics and the znodes.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirrorCommand")]
-public sealed record MirrorCommand(
+internal sealed record MirrorCommand(
     [property: Id(0)] MirrorAction Action,
     [property: Id(1)] MirrorSource? Source = null,
     [property: Id(2)] MirrorSettings? Settings = null,
@@ -58,7 +58,7 @@ public sealed record MirrorCommand(
 }
 
 /// <summary>A mirror refused a request, or could not complete it.</summary>
-public sealed class MirrorException(ErrorCode error, string message) : Exception(message)
+internal sealed class MirrorException(ErrorCode error, string message) : Exception(message)
 {
     /// <summary>The kind of failure.</summary>
     public ErrorCode Error => error;
@@ -74,7 +74,7 @@ public sealed class MirrorException(ErrorCode error, string message) : Exception
 }
 
 /// <summary>The error messages for clients of a mirrored topic.</summary>
-public static class MirrorMessages
+internal static class MirrorMessages
 {
     /// <summary>The message of <see cref="ErrorCode.PolicyViolation"/> for a write.</summary>
     public static string ReadOnly(string mirror) =>

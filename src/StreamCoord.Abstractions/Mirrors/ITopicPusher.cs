@@ -1,7 +1,7 @@
 namespace StreamCoord.Mirrors;
 
 /// <summary>Copies a topic's committed records to another Kafka cluster, where they get new offsets. Thread-safe.</summary>
-public interface ITopicPusher
+internal interface ITopicPusher
 {
     /// <summary>Copies for about a second. Repeat it with the returned offsets until all are at their ends.</summary>
     /// <exception cref="MirrorException">The request is refused, and nothing was copied.</exception>
@@ -14,7 +14,7 @@ public interface ITopicPusher
 /// <param name="TargetTopic">An existing topic there, with at least as many partitions.</param>
 /// <param name="From">The first offset of each partition. Those beyond the list begin at their start.</param>
 /// <param name="To">The end of each partition. Those beyond the list end at their high watermark.</param>
-public sealed record PushRequest(string Topic, MirrorSource Target, string TargetTopic, IReadOnlyList<long> From, IReadOnlyList<long> To)
+internal sealed record PushRequest(string Topic, MirrorSource Target, string TargetTopic, IReadOnlyList<long> From, IReadOnlyList<long> To)
 {
     /// <summary>The topic that the offsets belong to, or null for the one that has the name now.</summary>
     public TopicId? TopicId { get; init; }
@@ -26,7 +26,7 @@ public sealed record PushRequest(string Topic, MirrorSource Target, string Targe
 /// <param name="To">The offset at which each partition ends.</param>
 /// <param name="Problem">Why the copy cannot continue, or null.</param>
 /// <param name="Warnings">What was lost or changed.</param>
-public sealed record PushProgress(long Records, long[] Next, long[] To, string? Problem, string[] Warnings)
+internal sealed record PushProgress(long Records, long[] Next, long[] To, string? Problem, string[] Warnings)
 {
     /// <summary>The topic that the offsets belong to. Pass it to the next step.</summary>
     public TopicId TopicId { get; init; }

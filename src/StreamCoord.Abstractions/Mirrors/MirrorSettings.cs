@@ -37,7 +37,7 @@ public sealed record MirrorSource(
 /// <param name="BytesPerSecond">The limit for each silo. Default 0, which is none.</param>
 /// <param name="IsPaused">Whether copying is paused.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirrorSettings")]
-public sealed record MirrorSettings(
+internal sealed record MirrorSettings(
     [property: Id(0)] string[]? Topics = null,
     [property: Id(1)] string[]? ExcludedTopics = null,
     [property: Id(2)] string[]? ZNodes = null,

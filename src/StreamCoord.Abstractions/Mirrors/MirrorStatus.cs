@@ -1,7 +1,7 @@
 namespace StreamCoord.Mirrors;
 
 /// <summary>The steps of a mirrored topic, in order. The numbers are stored.</summary>
-public enum MirrorStep
+internal enum MirrorStep
 {
     /// <summary>Records that the source lacks are being saved and removed.</summary>
     Truncating = 0,
@@ -33,7 +33,7 @@ public enum MirrorStep
 /// <param name="Problems">What keeps it from copying or blocks a move.</param>
 /// <param name="Warnings">What was or may be lost.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirrorStatus")]
-public sealed record MirrorStatus(
+internal sealed record MirrorStatus(
     [property: Id(0)] string Name,
     [property: Id(1)] string Servers,
     [property: Id(2)] MirrorSettings Settings,
@@ -52,7 +52,7 @@ public sealed record MirrorStatus(
 
 /// <summary>A mirrored topic. Its lag counts offsets, up to the source's last known end; null if that is unknown.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirroredTopicStatus")]
-public sealed record MirroredTopicStatus(
+internal sealed record MirroredTopicStatus(
     [property: Id(0)] string Name,
     [property: Id(1)] MirrorStep Step,
     [property: Id(2)] int Partitions,
@@ -67,7 +67,7 @@ public sealed record MirroredTopicStatus(
 
 /// <summary>A group of the source. Once it has moved here, its offsets are no longer copied.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirroredGroupStatus")]
-public sealed record MirroredGroupStatus(
+internal sealed record MirroredGroupStatus(
     [property: Id(0)] string Name,
     [property: Id(1)] bool HasMoved,
     [property: Id(2)] bool IsActiveAtSource
@@ -75,7 +75,7 @@ public sealed record MirroredGroupStatus(
 
 /// <summary>A mirror's znodes. Zxid is the source's last applied transaction. The lag counts records of its log; null if unknown.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.MirroredZNodeStatus")]
-public sealed record MirroredZNodeStatus(
+internal sealed record MirroredZNodeStatus(
     [property: Id(0)] MirrorStep Step,
     [property: Id(1)] long Zxid,
     [property: Id(2)] long? Lag,
@@ -84,7 +84,7 @@ public sealed record MirroredZNodeStatus(
 );
 
 /// <summary>What a mirror would copy, what would keep it from that, and what it would leave behind.</summary>
-public sealed record MirrorForecast(
+internal sealed record MirrorForecast(
     string ClusterId,
     int Topics,
     int Partitions,

@@ -9,7 +9,7 @@ namespace StreamCoord.Partitions;
 /// <c>MemoryMarshal.TryGetMemoryManager</c>. The file stays open until this object is disposed. Not thread-safe.
 /// </remarks>
 /// <param name="sizeBytes">The total size of the batches.</param>
-public abstract class FileRecords(int sizeBytes) : MemoryManager<byte>
+internal abstract class FileRecords(int sizeBytes) : MemoryManager<byte>
 {
     /// <summary>The total size of the batches.</summary>
     public int SizeBytes => sizeBytes;

@@ -1,7 +1,7 @@
 namespace StreamCoord.Partitions;
 
 /// <summary>The progress of the followers of partitions that this silo leads. Thread-safe.</summary>
-public interface ICopyProgress
+internal interface ICopyProgress
 {
     /// <summary>The responsive in-sync followers and their known end offsets. Empty if this silo is not the leader.</summary>
     IReadOnlyList<CopyEnd> FindInSync(TopicPartition partition);
@@ -15,4 +15,4 @@ public interface ICopyProgress
 /// <summary>A replica's progress.</summary>
 /// <param name="Node">The replica's node.</param>
 /// <param name="End">The replica has all records below this offset.</param>
-public readonly record struct CopyEnd(NodeId Node, Offset End);
+internal readonly record struct CopyEnd(NodeId Node, Offset End);

@@ -8,4 +8,4 @@ namespace StreamCoord.Partitions;
 /// <remarks>
 /// Reads return only committed records. A follower that loses its leader or falls out of sync keeps responding, but with no new records.
 /// </remarks>
-public interface ILocalFollowers : IReadablePartitions;
+internal interface ILocalFollowers : IReadablePartitions;

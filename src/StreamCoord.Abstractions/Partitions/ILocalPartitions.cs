@@ -7,7 +7,7 @@ namespace StreamCoord.Partitions;
 /// <see cref="IPartitionGrain"/>, which resolves the leader.
 /// </summary>
 /// <remarks>Thread-safe. Unlike grain calls, one caller's appends to a partition run in call order.</remarks>
-public interface ILocalPartitions : IReadablePartitions
+internal interface ILocalPartitions : IReadablePartitions
 {
     /// <summary>Cancelled while this silo's disk has stalled in a cluster. Requests may then hang, or see outdated leaders.</summary>
     CancellationToken Stalled => CancellationToken.None;

@@ -1,7 +1,7 @@
 namespace StreamCoord.Partitions;
 
 /// <summary>The leader and follower replicas on this silo. Thread-safe.</summary>
-public interface ILocalReplicas
+internal interface ILocalReplicas
 {
     /// <summary>The size of a replica; null if this silo has none.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
@@ -21,4 +21,4 @@ public interface ILocalReplicas
 /// <summary>A replica's size and lag.</summary>
 /// <param name="SizeBytes">The log's size on disk, excluding indexes.</param>
 /// <param name="LagRecords">The number of committed records that the replica is known to lack.</param>
-public readonly record struct ReplicaSize(long SizeBytes, long LagRecords);
+internal readonly record struct ReplicaSize(long SizeBytes, long LagRecords);

@@ -1,7 +1,7 @@
 namespace StreamCoord.Partitions;
 
 /// <summary>This silo's single log directory (Kafka's <c>log.dirs</c>). Thread-safe.</summary>
-public interface ILogDirectory
+internal interface ILogDirectory
 {
     /// <summary>Its full path.</summary>
     string Path { get; }

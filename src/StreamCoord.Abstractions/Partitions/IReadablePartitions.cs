@@ -1,7 +1,7 @@
 namespace StreamCoord.Partitions;
 
 /// <summary>Lets this silo's gateways read local partitions without a grain call. Thread-safe.</summary>
-public interface IReadablePartitions
+internal interface IReadablePartitions
 {
     /// <summary>Fetches like <see cref="IPartitionGrain.Fetch"/>, without waiting. Null if the partition is not readable here.</summary>
     Task<FetchReply>? TryFetch(TopicPartition partition, Offset from, int maxBytes, IsolationLevel isolation);

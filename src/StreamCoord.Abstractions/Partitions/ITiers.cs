@@ -5,7 +5,7 @@ namespace StreamCoord.Partitions;
 /// <summary>
 /// Shows and checks a cluster's tiered storage. Thread-safe. Calls throw <see cref="IOException"/> while the znode tree is unavailable.
 /// </summary>
-public interface ITiers
+internal interface ITiers
 {
     /// <summary>Asks all silos for the tiered partitions that they lead, of one topic or of all.</summary>
     Task<TierStatus> DescribeAsync(string? topic);
@@ -43,7 +43,7 @@ public interface ITiers
 /// The state of the tier. The location is null if this silo has none. Backups counts those that keep objects from being deleted.
 /// </summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.TierStatus")]
-public sealed record TierStatus(
+internal sealed record TierStatus(
     [property: Id(0)] string? Location,
     [property: Id(1)] TieredPartition[] Partitions,
     [property: Id(2)] string[] Problems,
@@ -65,7 +65,7 @@ public sealed record TierStatus(
 /// <param name="PendingBytes">What is not uploaded.</param>
 /// <param name="Reason">Why bytes are still local.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.TieredPartition")]
-public sealed record TieredPartition(
+internal sealed record TieredPartition(
     [property: Id(0)] TopicPartition Partition,
     [property: Id(1)] Offset Start,
     [property: Id(2)] Offset LocalStart,
@@ -77,7 +77,7 @@ public sealed record TieredPartition(
 );
 
 /// <summary>The intact objects of a partition, and the first problems with the others.</summary>
-public sealed record TierCheck(int Objects, long SizeBytes, IReadOnlyList<string> Problems)
+internal sealed record TierCheck(int Objects, long SizeBytes, IReadOnlyList<string> Problems)
 {
     /// <summary>How many of the problems were repaired or given up.</summary>
     public int Resolved { get; init; }

@@ -1,7 +1,7 @@
 namespace StreamCoord.Partitions;
 
 /// <summary>Elects an out-of-sync replica, as a last resort when all in-sync replicas are lost. Thread-safe.</summary>
-public interface IUncleanElection
+internal interface IUncleanElection
 {
     /// <summary>Finds the live replica with the newest log and, if the data loss is accepted, makes it leader.</summary>
     /// <param name="topicId">The topic id.</param>
@@ -21,4 +21,4 @@ public interface IUncleanElection
 /// <param name="Message">Describes the new leader, its log end offset and the data loss.</param>
 /// <param name="Leader">The replica's node; null when there is none.</param>
 /// <param name="EndOffset">The replica's log end offset.</param>
-public sealed record UncleanElectionReply(ErrorCode Error, string Message, NodeId? Leader, Offset EndOffset);
+internal sealed record UncleanElectionReply(ErrorCode Error, string Message, NodeId? Leader, Offset EndOffset);

@@ -5,4 +5,4 @@ namespace StreamCoord.Partitions;
 /// <param name="LastStable">The last stable offset.</param>
 /// <param name="HighWatermark">The high watermark. Consumers can read the records below it.</param>
 /// <param name="Epoch">The leader epoch, or <see cref="LeaderEpoch.Unknown"/> while the leader needs a new one.</param>
-public readonly record struct PartitionRange(Offset LogStart, Offset LastStable, Offset HighWatermark, LeaderEpoch Epoch);
+internal readonly record struct PartitionRange(Offset LogStart, Offset LastStable, Offset HighWatermark, LeaderEpoch Epoch);

@@ -6,7 +6,7 @@ namespace StreamCoord.Problems;
 /// <param name="Effect">What it means for clients or for the data, as a sentence.</param>
 /// <param name="IsCritical">Whether clients fail or data is being lost.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ProblemKind")]
-public sealed record ProblemKind(
+internal sealed record ProblemKind(
     [property: Id(0)] string Name,
     [property: Id(1)] string SubjectKind,
     [property: Id(2)] string Effect,
@@ -43,7 +43,7 @@ public sealed record ProblemKind(
 /// <param name="Message">What has happened, and what to do if that is more than the command.</param>
 /// <param name="Command">The arguments of <c>streamcoord</c> that mend it or show more; null if there are none.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ClusterProblem")]
-public sealed record ClusterProblem(
+internal sealed record ClusterProblem(
     [property: Id(0)] ProblemKind Kind,
     [property: Id(1)] string Subject,
     [property: Id(2)] string Message,

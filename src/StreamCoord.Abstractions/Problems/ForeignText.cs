@@ -1,7 +1,7 @@
 namespace StreamCoord.Problems;
 
 /// <summary>Shows names that clients have chosen, so that neither a terminal nor a shell acts on them.</summary>
-public static class ForeignText
+internal static class ForeignText
 {
     /// <summary>Replaces control characters, such as a line feed or ESC, with spaces.</summary>
     public static string OneLine(string text) =>

@@ -3,7 +3,7 @@ using StreamCoord.Figures;
 namespace StreamCoord.Problems;
 
 /// <summary>The one list of what needs an operator, the most serious first. Checks no permissions. Thread-safe.</summary>
-public interface IClusterProblems
+internal interface IClusterProblems
 {
     /// <summary>What this silo knows without asking another.</summary>
     IReadOnlyList<ClusterProblem> ListOwn();

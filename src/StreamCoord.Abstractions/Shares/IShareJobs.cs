@@ -1,7 +1,7 @@
 namespace StreamCoord.Shares;
 
 /// <summary>Lets an operator see and change single records of a share group. Checks no permissions. Thread-safe.</summary>
-public interface IShareJobs
+internal interface IShareJobs
 {
     /// <summary>Lists unfinished records in ascending order. Takes no lock and counts no delivery.</summary>
     Task<JobList> ListAsync(string groupId, SharePartitionId partition, JobQuery query);

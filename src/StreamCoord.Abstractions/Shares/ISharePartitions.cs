@@ -3,7 +3,7 @@ using StreamCoord.Groups;
 namespace StreamCoord.Shares;
 
 /// <summary>Lets this silo's gateways reach a share group's records on the partitions' leaders. Thread-safe.</summary>
-public interface ISharePartitions
+internal interface ISharePartitions
 {
     /// <summary>Returns a topic, or null if it does not exist or is internal.</summary>
     ValueTask<SharedTopic?> FindTopicAsync(string name);

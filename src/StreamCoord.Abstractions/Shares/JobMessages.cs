@@ -88,7 +88,7 @@ public sealed record JobChange(
 
 /// <summary>The number of changed records, and why the others were left as they are.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.JobChangeReply")]
-public sealed record JobChangeReply(
+internal sealed record JobChangeReply(
     [property: Id(0)] ErrorCode Error,
     [property: Id(1)] string? Message,
     [property: Id(2)] long Count,

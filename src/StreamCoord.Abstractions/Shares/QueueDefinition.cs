@@ -6,7 +6,7 @@ namespace StreamCoord.Shares;
 /// <summary>A queue to create: a share group that loses no job, its topic, and a topic for its dead letters.</summary>
 /// <param name="Name">The name of the share group.</param>
 /// <param name="Topic">The topic with the jobs. It is created if it is missing.</param>
-public sealed record QueueDefinition(string Name, string Topic)
+internal sealed record QueueDefinition(string Name, string Topic)
 {
     private const int HashBytes = 4;
 

@@ -1,7 +1,7 @@
 namespace StreamCoord.Shares;
 
 /// <summary>The record headers that share groups read and write. All values are text.</summary>
-public static class QueueHeaders
+internal static class QueueHeaders
 {
     /// <summary>The earliest time of delivery: milliseconds since 1970, or a time such as 2026-01-31T14:05:00Z.</summary>
     public const string NotBefore = "streamcoord-not-before";

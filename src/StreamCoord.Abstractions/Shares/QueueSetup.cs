@@ -8,7 +8,7 @@ namespace StreamCoord.Shares;
 /// Creates a queue with the caller's own rights. The group counts as existing once it has its start, so a creation that was
 /// interrupted earlier can be repeated. Stateless.
 /// </summary>
-public static class QueueSetup
+internal static class QueueSetup
 {
     // A dead letter has more headers than its job, and may compress less well.
     private const int LetterBytesExtra = 64 * 1024;

@@ -1,7 +1,7 @@
 namespace StreamCoord.Shares;
 
 /// <summary>The rules for the ids in share requests.</summary>
-public static class ShareIds
+internal static class ShareIds
 {
     private const int GroupLengthMax = 1_000;
     private const int MemberLengthMax = 36;

@@ -1,7 +1,7 @@
 namespace StreamCoord.Shares;
 
 /// <summary>A topic that a share group reads. Progress is kept by id, so a recreated topic has none.</summary>
-public sealed record SharedTopic(string Name, TopicId TopicId, int PartitionCount)
+internal sealed record SharedTopic(string Name, TopicId TopicId, int PartitionCount)
 {
     /// <summary>All of its partitions.</summary>
     public IEnumerable<SharePartitionId> Partitions =>

@@ -4,7 +4,7 @@ namespace StreamCoord.Tables;
 /// The Iceberg tables of the cluster's topics, for this silo's gateways. Thread-safe. Calls throw <see cref="IOException"/> if the store or
 /// the znodes are unavailable.
 /// </summary>
-public interface ITables
+internal interface ITables
 {
     /// <summary>Returns the topics that have a table or ask for one, sorted by name.</summary>
     Task<IReadOnlyList<string>> ListAsync();
@@ -41,7 +41,7 @@ public interface ITables
 /// <summary>The state of a topic's table.</summary>
 /// <param name="Topic">The topic.</param>
 /// <param name="Mode">Its <c>streamcoord.table</c>: one of <see cref="TableModes"/>.</param>
-public sealed record TableStatus(string Topic, string Mode)
+internal sealed record TableStatus(string Topic, string Mode)
 {
     /// <summary>False until the first commit.</summary>
     public bool Exists { get; init; }
@@ -84,17 +84,17 @@ public sealed record TableStatus(string Topic, string Mode)
 /// <param name="Files">The intact data and delete files.</param>
 /// <param name="SizeBytes">Their size.</param>
 /// <param name="Problems">The first files that are missing or damaged.</param>
-public sealed record TableCheck(int Files, long SizeBytes, IReadOnlyList<string> Problems);
+internal sealed record TableCheck(int Files, long SizeBytes, IReadOnlyList<string> Problems);
 
 /// <summary>One version of an Iceberg table.</summary>
 /// <param name="MetadataLocation">The path of its metadata file.</param>
 /// <param name="Metadata">That file's JSON.</param>
 /// <param name="IsFresh">Whether it has every record that was acknowledged before it was requested.</param>
-public sealed record LoadedTable(string MetadataLocation, ReadOnlyMemory<byte> Metadata, bool IsFresh);
+internal sealed record LoadedTable(string MetadataLocation, ReadOnlyMemory<byte> Metadata, bool IsFresh);
 
 /// <summary>A file of a table.</summary>
 /// <param name="SizeBytes">Its size.</param>
 /// <param name="ReadAsync">
 /// Fills memory from a position, or throws <see cref="FileNotFoundException"/>. A call that fails may still use the memory afterwards.
 /// </param>
-public sealed record TableFileReader(long SizeBytes, Func<long, Memory<byte>, CancellationToken, Task> ReadAsync);
+internal sealed record TableFileReader(long SizeBytes, Func<long, Memory<byte>, CancellationToken, Task> ReadAsync);

@@ -1,7 +1,7 @@
 namespace StreamCoord.Tables;
 
 /// <summary>The values of <c>streamcoord.table</c>.</summary>
-public static class TableModes
+internal static class TableModes
 {
     /// <summary>No table is written. One that exists can still be read.</summary>
     public const string Off = "off";

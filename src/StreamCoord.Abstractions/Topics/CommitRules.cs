@@ -1,7 +1,7 @@
 namespace StreamCoord.Topics;
 
 /// <summary>The values of <see cref="TopicConfigs.CommitRule"/>.</summary>
-public static class CommitRules
+internal static class CommitRules
 {
     /// <summary>A write waits for every in-sync replica, as in Kafka.</summary>
     public const string InSync = "in-sync";

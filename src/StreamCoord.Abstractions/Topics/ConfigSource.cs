@@ -1,7 +1,7 @@
 namespace StreamCoord.Topics;
 
 /// <summary>Where the value of a configuration comes from; the numbers are Kafka's.</summary>
-public enum ConfigSource : sbyte
+internal enum ConfigSource : sbyte
 {
     /// <summary>A dynamic topic config.</summary>
     Topic = 1,

@@ -6,7 +6,7 @@ namespace StreamCoord.Topics;
 /// Gets topic metadata from the topic grains, and falls back to this silo's cache if a grain does not respond in time. Clients then learn
 /// the new leaders without waiting for the grain's silo to be declared dead. Thread-safe.
 /// </summary>
-public sealed class HeardTopics(ITopicNames heard, TimeProvider time)
+internal sealed class HeardTopics(ITopicNames heard, TimeProvider time)
 {
     private const int RememberedMax = 10_000;
 

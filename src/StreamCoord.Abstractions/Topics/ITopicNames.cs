@@ -4,7 +4,7 @@ namespace StreamCoord.Topics;
 /// This silo's topic metadata cache. Lets gateways resolve topic ids and report leaders without a grain call, even while the topic grain's
 /// silo is down. Can be slightly stale. Thread-safe.
 /// </summary>
-public interface ITopicNames
+internal interface ITopicNames
 {
     /// <summary>The name of a topic, or null.</summary>
     string? FindName(TopicId topicId);

@@ -1,7 +1,7 @@
 namespace StreamCoord.Topics;
 
 /// <summary>The internal topics in which silos record what happened. Like <c>__znodes</c>, they are in no list of topics.</summary>
-public static class JournalTopics
+internal static class JournalTopics
 {
     /// <summary>The audit, and the reasons for the service's decisions.</summary>
     public const string Events = "__streamcoord_events";

@@ -1,7 +1,7 @@
 namespace StreamCoord.Topics;
 
 /// <summary>The topic configs of tiered storage, and Kafka's rules for their combinations (KIP-405, KIP-950). Pure.</summary>
-public static class TierConfigs
+internal static class TierConfigs
 {
     private const long LikeTotal = -2;
 

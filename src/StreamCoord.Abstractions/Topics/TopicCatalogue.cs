@@ -1,7 +1,7 @@
 namespace StreamCoord.Topics;
 
 /// <summary>The list of all topics.</summary>
-public static class TopicCatalogue
+internal static class TopicCatalogue
 {
     /// <summary>Every topic that exists, sorted by name (ordinal).</summary>
     public static async Task<IReadOnlyList<TopicDescription>> ListAsync(IGrainFactory grains)

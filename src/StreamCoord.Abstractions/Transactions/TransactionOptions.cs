@@ -3,7 +3,7 @@ using StreamCoord.Configuration;
 namespace StreamCoord.Transactions;
 
 /// <summary>Limits and timeouts for transactions. The defaults are Kafka's.</summary>
-public sealed class TransactionOptions
+internal sealed class TransactionOptions
 {
     /// <summary>
     /// The partition count of <c>__transaction_state</c> in a new cluster. Default 50, as Kafka's

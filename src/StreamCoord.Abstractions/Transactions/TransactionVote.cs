@@ -7,7 +7,7 @@ namespace StreamCoord.Transactions;
 /// to commit its records atomically with its znode changes. The coordinator creates it if it needs the outcome first. The path is given
 /// only to the producer, and the znode is read-only.
 /// </summary>
-public static class TransactionVote
+internal static class TransactionVote
 {
     private static readonly byte[] AgainstData = "abort"u8.ToArray();
 

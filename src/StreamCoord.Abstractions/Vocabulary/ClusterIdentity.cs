@@ -6,7 +6,7 @@ namespace StreamCoord;
 /// <param name="ClusterId">The cluster's id: 22 characters of URL-safe base64, as Kafka's.</param>
 /// <param name="NodeId">This silo's node id.</param>
 /// <param name="Incarnation">Its data directory.</param>
-public sealed record ClusterIdentity(string ClusterId, NodeId NodeId, Incarnation Incarnation)
+internal sealed record ClusterIdentity(string ClusterId, NodeId NodeId, Incarnation Incarnation)
 {
     /// <summary>The replica id of all partitions on this silo.</summary>
     public ReplicaId Replica => new(NodeId, Incarnation);

@@ -5,7 +5,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord;
 
 /// <summary>The rules for topic names: those of Apache Kafka.</summary>
-public static class TopicName
+internal static class TopicName
 {
     /// <summary>The longest legal name, in characters.</summary>
     public const int LengthMax = 249;

@@ -5,7 +5,7 @@ namespace StreamCoord.ZNodes;
 /// unreachable silo.
 /// </summary>
 [GenerateSerializer, Alias("StreamCoord.CoordinationUnavailableException")]
-public sealed class CoordinationUnavailableException(string message) : OrleansException(message)
+internal sealed class CoordinationUnavailableException(string message) : OrleansException(message)
 {
     /// <summary>True if retrying will not help, because this silo's replica of the tree is damaged or missing.</summary>
     [Id(0)]

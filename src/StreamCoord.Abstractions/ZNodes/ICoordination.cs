@@ -8,7 +8,7 @@ namespace StreamCoord.ZNodes;
 /// A successful write is durable and visible to all later reads on this silo. After <see cref="ZNodeError.ConnectionLoss"/>, the write may
 /// or may not have been applied.
 /// </remarks>
-public interface ICoordination
+internal interface ICoordination
 {
     /// <summary>The newest transaction visible to reads on this silo. Never decreases within a process.</summary>
     Zxid AppliedZxid { get; }
@@ -98,4 +98,4 @@ public interface ICoordination
 }
 
 /// <summary>The requested history is no longer retained.</summary>
-public sealed class HistoryGoneException(string message) : Exception(message);
+internal sealed class HistoryGoneException(string message) : Exception(message);

@@ -8,7 +8,7 @@ namespace StreamCoord.ZNodes;
 /// Disposing the connection removes its watches. <see cref="Request"/> and <see cref="Replay"/> must not be called concurrently. The sink
 /// is called by one thread at a time, in order.
 /// </remarks>
-public interface ICoordinationConnection : IAsyncDisposable
+internal interface ICoordinationConnection : IAsyncDisposable
 {
     /// <summary>The session and authenticated identities used for subsequent requests.</summary>
     ZNodeCaller Caller { get; set; }

@@ -4,7 +4,7 @@ namespace StreamCoord.ZNodes;
 /// A sink that needs no queue of its own. The connection stores the sink's state with each request, and keeps all output queued while the
 /// sink cannot write. No member may block.
 /// </summary>
-public interface IPacedSink : IConnectionSink
+internal interface IPacedSink : IConnectionSink
 {
     /// <summary>Read after each delivery and flush. The next one waits until this task completes.</summary>
     Task Writable { get; }
@@ -23,7 +23,7 @@ public interface IPacedSink : IConnectionSink
 }
 
 /// <summary>The state of an <see cref="IPacedSink"/> for one request.</summary>
-public interface IPacedRequest
+internal interface IPacedRequest
 {
     /// <summary>
     /// Signals that the reply is known and occupies memory. Called before <see cref="Deliver"/>, on any thread and in any request order,

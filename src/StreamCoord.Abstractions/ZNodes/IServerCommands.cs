@@ -1,7 +1,7 @@
 namespace StreamCoord.ZNodes;
 
 /// <summary>The ZooKeeper AdminServer commands, which monitoring tools call over HTTP. One per silo; thread-safe.</summary>
-public interface IServerCommands
+internal interface IServerCommands
 {
     /// <summary>The long names of the supported commands, in alphabetical order.</summary>
     IReadOnlyList<string> Names { get; }

@@ -3,7 +3,7 @@ using StreamCoord.Events;
 namespace StreamCoord.ZNodes;
 
 /// <summary>The views of the znode tree that operators need and ZooKeeper's protocol lacks. Thread-safe.</summary>
-public interface ITreeInspector
+internal interface ITreeInspector
 {
     /// <summary>Returns whether the caller could find a path by listing its ancestors, as far as they exist.</summary>
     bool MaySee(ZNodeCaller caller, string path);
@@ -53,7 +53,7 @@ public interface ITreeInspector
 }
 
 /// <summary>A session, with the address and broker of its latest connection if they are known.</summary>
-public sealed record LiveSession(
+internal sealed record LiveSession(
     SessionId Id,
     int TimeoutMs,
     IReadOnlyList<string> EphemeralPaths,
@@ -64,4 +64,8 @@ public sealed record LiveSession(
 
 /// <summary>A client's watch.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ClientWatch")]
-public sealed record ClientWatch([property: Id(0)] SessionId Session, [property: Id(1)] string Address, [property: Id(2)] WatchKinds Kind);
+internal sealed record ClientWatch(
+    [property: Id(0)] SessionId Session,
+    [property: Id(1)] string Address,
+    [property: Id(2)] WatchKinds Kind
+);

@@ -7,4 +7,4 @@ namespace StreamCoord.ZNodes;
 /// <param name="IsKnown">False when ZooKeeper has no such command.</param>
 /// <param name="Members">The response fields, with the AdminServer's names; empty on error.</param>
 /// <param name="Error">The error message; null on success.</param>
-public sealed record ServerCommandReply(string Command, bool IsKnown, JsonObject Members, string? Error);
+internal sealed record ServerCommandReply(string Command, bool IsKnown, JsonObject Members, string? Error);

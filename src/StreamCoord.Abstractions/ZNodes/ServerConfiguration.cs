@@ -7,7 +7,7 @@ namespace StreamCoord.ZNodes;
 /// The content of <c>/zookeeper/config</c> in ZooKeeper's ensemble format: one line per server, and a version. Clients such as Curator
 /// watch it. Immutable.
 /// </summary>
-public sealed class ServerConfiguration
+internal sealed class ServerConfiguration
 {
     /// <summary>The znode's path.</summary>
     public const string Path = "/zookeeper/config";

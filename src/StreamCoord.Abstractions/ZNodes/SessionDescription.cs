@@ -4,4 +4,4 @@ namespace StreamCoord.ZNodes;
 /// <param name="Session">The session.</param>
 /// <param name="ExpiresAt">When the session expires unless it sends a heartbeat.</param>
 /// <param name="EphemeralPaths">The session's ephemeral znodes.</param>
-public sealed record SessionDescription(SessionId Session, DateTimeOffset ExpiresAt, IReadOnlyList<string> EphemeralPaths);
+internal sealed record SessionDescription(SessionId Session, DateTimeOffset ExpiresAt, IReadOnlyList<string> EphemeralPaths);

@@ -7,4 +7,4 @@ namespace StreamCoord.ZNodes;
 /// <param name="WatchCount">The number of watches on this silo, counting each kind separately.</param>
 /// <param name="DataBytes">The total of path characters and data bytes, as ZooKeeper counts it.</param>
 /// <param name="LogBytes">The size of the tree's log on disk.</param>
-public sealed record TreeDescription(int NodeCount, int EphemeralCount, int SessionCount, int WatchCount, long DataBytes, long LogBytes);
+internal sealed record TreeDescription(int NodeCount, int EphemeralCount, int SessionCount, int WatchCount, long DataBytes, long LogBytes);

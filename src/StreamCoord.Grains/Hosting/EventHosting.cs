@@ -9,7 +9,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Events;
 
 /// <summary>Registers the audit, the recording of decisions and the tree inspector. A silo also works without them.</summary>
-public static class EventHosting
+internal static class EventHosting
 {
     private const int PartitionBytesMax = 32 * 1024 * 1024;
     private static readonly TopicId EventsId = new(new Guid("6576656e-7473-4000-8000-000000000001"));

@@ -18,7 +18,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Topics;
 
 /// <summary>Registers the topic and partition leadership services.</summary>
-public static class TopicHosting
+internal static class TopicHosting
 {
     /// <summary>
     /// Registers the services that topic and partition grains need. They store state in the znode tree and in <paramref name="database"/>,

@@ -4,7 +4,7 @@ using StreamCoord.Backups;
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
 
 /// <summary>Fake backups with a configurable outcome.</summary>
-public sealed class FakeBackups : IBackups
+internal sealed class FakeBackups : IBackups
 {
     public const string Content = "an archive";
 

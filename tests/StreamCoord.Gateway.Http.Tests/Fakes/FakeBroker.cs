@@ -3,7 +3,7 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
 
-public sealed class FakeBroker : IBroker
+internal sealed class FakeBroker : IBroker
 {
     public NodeId NodeId => new(1);
 

@@ -4,7 +4,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
 
 /// <summary>In-memory per-broker and cluster-wide configurations.</summary>
-public sealed class FakeBrokerSettings : IBrokerSettings
+internal sealed class FakeBrokerSettings : IBrokerSettings
 {
     private Dictionary<string, string> _own = [];
     private Dictionary<string, string> _shared = [];

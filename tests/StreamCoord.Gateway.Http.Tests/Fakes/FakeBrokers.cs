@@ -3,7 +3,7 @@ using StreamCoord.Brokers;
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
 
 /// <summary>The live brokers. Initially only the local one.</summary>
-public sealed class FakeBrokers(IBroker self) : IBrokers
+internal sealed class FakeBrokers(IBroker self) : IBrokers
 {
     public IReadOnlyList<LiveBroker> Alive { get; set; } = [new LiveBroker(self.NodeId, self.Host, self.Port, self.Rack, null)];
 

@@ -3,7 +3,7 @@ using StreamCoord.Brokers;
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
 
 /// <summary>Rejects draining broker 1 as the only broker. Reports remaining replicas for any other.</summary>
-public sealed class FakeDrain : IBrokerDrain
+internal sealed class FakeDrain : IBrokerDrain
 {
     public Task<DrainReply> DrainAsync(NodeId broker) =>
         Task.FromResult(

@@ -3,7 +3,7 @@ using StreamCoord.Partitions;
 namespace StreamCoord.Gateway.Http.Tests.Fakes;
 
 /// <summary>Node 2 has the newest log of every partition, up to offset 7.</summary>
-public sealed class FakeElection : IUncleanElection
+internal sealed class FakeElection : IUncleanElection
 {
     public Task<UncleanElectionReply> ElectAsync(TopicId topicId, int partition, bool acceptLoss) =>
         Task.FromResult(

@@ -6,7 +6,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.Http.Tests.ZNodes;
 
 /// <summary>A coordination service without a tree. It records requests, returns scripted replies and sends scripted watch events.</summary>
-public sealed class FakeCoordination : ICoordination
+internal sealed class FakeCoordination : ICoordination
 {
     private readonly Lock _sync = new();
     private readonly List<WatchEvent> _history = [];

@@ -4,5 +4,5 @@ namespace StreamCoord.Grains.Tests.Storage;
 public interface IDatabaseSource : IAsyncDisposable
 {
     /// <summary>Opens the database. Every call opens the same one.</summary>
-    Task<Database> OpenAsync();
+    internal Task<Database> OpenAsync();
 }

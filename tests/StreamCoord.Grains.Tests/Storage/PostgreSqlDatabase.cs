@@ -5,7 +5,7 @@ using StreamCoord.TestSupport.Databases;
 
 namespace StreamCoord.Grains.Tests.Storage;
 
-public sealed class PostgreSqlDatabase : IDatabaseSource
+internal sealed class PostgreSqlDatabase : IDatabaseSource
 {
     private readonly Lazy<Task<string>> _connectionString;
 

@@ -2,7 +2,7 @@ using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Storage;
 
-public sealed class SqliteFile : IDatabaseSource
+internal sealed class SqliteFile : IDatabaseSource
 {
     private readonly TemporaryDirectory _directory = new();
 

@@ -16,7 +16,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Tests.Topics;
 
 /// <summary>An in-process silo with real topics, tree and database, a simulated disk, and fault injection for writes.</summary>
-public sealed class TopicSilo : IAsyncDisposable
+internal sealed class TopicSilo : IAsyncDisposable
 {
     private readonly IDatabaseSource _source;
     private readonly TopicOptions _options;

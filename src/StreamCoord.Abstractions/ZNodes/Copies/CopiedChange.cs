@@ -64,12 +64,12 @@ public sealed record WholeZNode : CopiedChange
 
 /// <summary>Sets the ACL of a znode, if it exists.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.CopiedAcl")]
-public sealed record CopiedAcl([property: Id(0)] IReadOnlyList<AclEntry> Acl, [property: Id(1)] int Aversion) : CopiedChange;
+internal sealed record CopiedAcl([property: Id(0)] IReadOnlyList<AclEntry> Acl, [property: Id(1)] int Aversion) : CopiedChange;
 
 /// <summary>Sets the child counters of a znode, if it exists.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.CopiedCounters")]
-public sealed record CopiedCounters([property: Id(0)] int ChildrenCreated, [property: Id(1)] Zxid Pzxid) : CopiedChange;
+internal sealed record CopiedCounters([property: Id(0)] int ChildrenCreated, [property: Id(1)] Zxid Pzxid) : CopiedChange;
 
 /// <summary>Deletes a znode without children, if it exists.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.CopiedDeletion")]
-public sealed record CopiedDeletion : CopiedChange;
+internal sealed record CopiedDeletion : CopiedChange;

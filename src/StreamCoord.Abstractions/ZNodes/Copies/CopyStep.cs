@@ -6,7 +6,7 @@ public abstract record CopyStep;
 
 /// <summary>Starts a copy, if the fence's znode has exactly that version.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.BeginCopy")]
-public sealed record BeginCopy([property: Id(0)] CheckOperation? Fence = null) : CopyStep;
+internal sealed record BeginCopy([property: Id(0)] CheckOperation? Fence = null) : CopyStep;
 
 /// <summary>Reserves a subtree, so that only the copy changes it. The caller needs the permission to create its root.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.HoldSubtree")]
@@ -19,15 +19,15 @@ public sealed record HoldSubtree([property: Id(0)] string Root, [property: Id(1)
 
 /// <summary>Changes znodes of the held subtrees atomically.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.WriteCopies")]
-public sealed record WriteCopies([property: Id(0)] IReadOnlyList<CopiedChange> Changes) : CopyStep;
+internal sealed record WriteCopies([property: Id(0)] IReadOnlyList<CopiedChange> Changes) : CopyStep;
 
 /// <summary>Makes one task the only writer of a mirror, until the sequencer's term ends.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ClaimMirror")]
-public sealed record ClaimMirror([property: Id(0)] Guid Writer) : CopyStep;
+internal sealed record ClaimMirror([property: Id(0)] Guid Writer) : CopyStep;
 
 /// <summary>Changes mirrored znodes, and stores the mirror's position in the same transaction.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.AdvanceMirror")]
-public sealed record AdvanceMirror(
+internal sealed record AdvanceMirror(
     [property: Id(0)] Guid Writer,
     [property: Id(1)] IReadOnlyList<CopiedChange> Changes,
     [property: Id(2)] byte[] Position
@@ -35,13 +35,13 @@ public sealed record AdvanceMirror(
 
 /// <summary>Ends a mirror, and makes its znodes writable.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.ReleaseMirror")]
-public sealed record ReleaseMirror([property: Id(0)] Guid Writer) : CopyStep;
+internal sealed record ReleaseMirror([property: Id(0)] Guid Writer) : CopyStep;
 
 /// <summary>Ends an import, and makes all its znodes visible and writable at once.</summary>
 /// <param name="Sequences">The least next sequence numbers of znodes that exist in both trees and gain children.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.PublishImport")]
-public sealed record PublishImport([property: Id(0)] IReadOnlyDictionary<string, int> Sequences) : CopyStep;
+internal sealed record PublishImport([property: Id(0)] IReadOnlyDictionary<string, int> Sequences) : CopyStep;
 
 /// <summary>Gives up an import, and deletes some of its znodes. Fails with NoNode once nothing is left.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.DiscardImport")]
-public sealed record DiscardImport : CopyStep;
+internal sealed record DiscardImport : CopyStep;

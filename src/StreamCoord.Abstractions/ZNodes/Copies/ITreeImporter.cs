@@ -1,7 +1,7 @@
 namespace StreamCoord.ZNodes.Copies;
 
 /// <summary>Adds the znodes of another tree exactly as they are. Thread-safe.</summary>
-public interface ITreeImporter
+internal interface ITreeImporter
 {
     /// <summary>Imports all znodes or none, and never changes the data or ACL of an existing one. Durable on completion.</summary>
     /// <param name="caller">Needs the permission to create the topmost znodes.</param>
@@ -18,10 +18,10 @@ public interface ITreeImporter
 /// <param name="Reserved">The subtrees that were left out, because the service uses their paths.</param>
 /// <param name="Shared">The znodes that the service shares with applications. They keep their data and ACL, and gain children.</param>
 /// <param name="Zxid">This tree's zxid afterwards.</param>
-public sealed record ImportOutcome(long Count, long DataBytes, IReadOnlyList<string> Reserved, IReadOnlyList<string> Shared, Zxid Zxid);
+internal sealed record ImportOutcome(long Count, long DataBytes, IReadOnlyList<string> Reserved, IReadOnlyList<string> Shared, Zxid Zxid);
 
 /// <summary>A copy of znodes cannot continue.</summary>
-public sealed class CopyRefusedException(ZNodeError error, string message) : Exception(message)
+internal sealed class CopyRefusedException(ZNodeError error, string message) : Exception(message)
 {
     /// <summary>The kind of failure.</summary>
     public ZNodeError Error => error;

@@ -13,7 +13,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Brokers;
 
 /// <summary>Registers the services that store Kafka metadata in the znode tree.</summary>
-public static class BrokerHosting
+internal static class BrokerHosting
 {
     /// <summary>
     /// Stores Kafka metadata in the tree. Without this, a silo serves only the tree and the internal topics, and requests for other topics

@@ -18,7 +18,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Grains.Partitions;
 
 /// <summary>Registers the services that partition grains need.</summary>
-public static class PartitionHosting
+internal static class PartitionHosting
 {
     /// <summary>
     /// Registers this silo's logs, stored under <paramref name="dataDirectory"/>, and their maintenance. The caller binds

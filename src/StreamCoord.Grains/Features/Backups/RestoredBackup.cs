@@ -12,7 +12,7 @@ namespace StreamCoord.Grains.Backups;
 /// A data directory that holds an unpacked backup. The silo started on it becomes the only replica and leader of every partition, and the
 /// first node of the restored cluster. Used by one caller, before the silo serves requests. Safe to interrupt and rerun.
 /// </summary>
-public sealed class RestoredBackup
+internal sealed class RestoredBackup
 {
     /// <summary>The manifest's file name after the restore completes.</summary>
     private const string DoneName = "restored.json";

@@ -4,7 +4,7 @@ using StreamCoord.Groups;
 namespace StreamCoord.Grains.Groups;
 
 /// <summary>Adds consumer groups to a silo.</summary>
-public static class GroupHosting
+internal static class GroupHosting
 {
     /// <summary>The topic id of <c>__consumer_offsets</c> in every cluster.</summary>
     public static readonly TopicId ConsumerOffsetsId = new(new Guid("6f666673-6574-4000-8000-000000000001"));

@@ -4,7 +4,7 @@ using StreamCoord.Transactions;
 namespace StreamCoord.Grains.Transactions;
 
 /// <summary>Adds transactions to a silo.</summary>
-public static class TransactionHosting
+internal static class TransactionHosting
 {
     /// <summary>The topic id of <c>__transaction_state</c> in every cluster.</summary>
     public static readonly TopicId TransactionStateId = new(new Guid("74786e73-7461-4000-8000-000000000001"));

@@ -5,4 +5,9 @@ namespace StreamCoord.Grains.Topics;
 /// <param name="TopicId">The topic id, the same in every cluster.</param>
 /// <param name="PartitionCount">The partition count in a new cluster.</param>
 /// <param name="Configs">Its configuration.</param>
-public sealed record InternalTopicDefinition(string Name, TopicId TopicId, int PartitionCount, IReadOnlyDictionary<string, string> Configs);
+internal sealed record InternalTopicDefinition(
+    string Name,
+    TopicId TopicId,
+    int PartitionCount,
+    IReadOnlyDictionary<string, string> Configs
+);

@@ -5,7 +5,7 @@ using StreamCoord.Topics;
 namespace StreamCoord.Grains.Topics;
 
 /// <summary>Defaults for topics. Immutable; changes require a restart.</summary>
-public sealed class TopicOptions
+internal sealed class TopicOptions
 {
     /// <summary>
     /// The default partition count, 1 to <see cref="CreateTopicRequest.PartitionCountMax"/>. Default 1, as Kafka's

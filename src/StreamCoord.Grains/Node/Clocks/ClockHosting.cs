@@ -5,7 +5,7 @@ using StreamCoord.Clocks;
 namespace StreamCoord.Grains.Clocks;
 
 /// <summary>Registers a silo's clocks.</summary>
-public static partial class ClockHosting
+internal static partial class ClockHosting
 {
     /// <summary>
     /// Registers <see cref="ServiceClock"/> as the service's <see cref="TimeProvider"/>. Orleans gets its steady clock, because Orleans

@@ -5,7 +5,7 @@ namespace StreamCoord.Grains.Clocks;
 /// <summary>
 /// Records the wall-clock time at which a silo last ran, as the modification time of an empty file in its data directory.
 /// </summary>
-public sealed class LastRun(string dataDirectory)
+internal sealed class LastRun(string dataDirectory)
 {
     private readonly string _path = Path.Combine(dataDirectory, "last-run");
 

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Cluster;
 /// Records the cluster id and each node's data directory in the database. Prevents a silo from using another cluster's database, and a
 /// cluster's only node from silently starting with an empty directory. Stateless; a completed call is durable.
 /// </summary>
-public sealed class ClusterRegistry(Database database)
+internal sealed class ClusterRegistry(Database database)
 {
     private const string SelectCluster = "SELECT cluster_id FROM cluster WHERE id = 1";
 

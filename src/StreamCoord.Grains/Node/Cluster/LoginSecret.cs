@@ -8,7 +8,7 @@ namespace StreamCoord.Grains.Cluster;
 /// The random key with which all silos sign login cookies. It is in the database, so that neither backups nor znodes reveal it, and in the
 /// grain storage table, so that it needs no schema change.
 /// </summary>
-public static class LoginSecret
+internal static class LoginSecret
 {
     internal const int SizeBytes = 32;
 

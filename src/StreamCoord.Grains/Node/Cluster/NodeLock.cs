@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Cluster;
 /// eleven seconds if the machine disappears without closing it. Owns a connection; if that is lost, the silo keeps running and reacquires
 /// the lock. Not thread-safe.
 /// </summary>
-public sealed partial class NodeLock : IAsyncDisposable
+internal sealed partial class NodeLock : IAsyncDisposable
 {
     /// <summary>How long startup waits for an exiting process to release the lock.</summary>
     internal static readonly TimeSpan DefaultWait = TimeSpan.FromSeconds(5);

@@ -13,7 +13,7 @@ namespace StreamCoord.Grains.Cluster;
 /// </summary>
 /// <param name="path">The embedded database's file.</param>
 /// <param name="server">The cluster's database.</param>
-public sealed class SqliteToPostgresMigration(string path, Database server)
+internal sealed class SqliteToPostgresMigration(string path, Database server)
 {
     /// <summary>The suffix added to the file name after the migration.</summary>
     public const string MovedSuffix = ".moved";

@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Leadership;
 /// <param name="Partition">The partition index.</param>
 /// <param name="Expected">The current epoch, as read by the claimer.</param>
 /// <param name="Next">The epoch it wants; newer than <paramref name="Expected"/>.</param>
-public readonly record struct Claim(TopicId TopicId, int Partition, LeaderEpoch Expected, LeaderEpoch Next)
+internal readonly record struct Claim(TopicId TopicId, int Partition, LeaderEpoch Expected, LeaderEpoch Next)
 {
     /// <summary>The in-sync set as read by a claimer that is only an eligible replica; null for an in-sync claimer.</summary>
     public InSyncSet? Eligible { get; init; }

@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Leadership;
 /// even with duplicate Orleans activations. Every change increments the row's version. Safe for concurrent use by any number of silos. A
 /// completed call is durable; a failed call may still have taken effect.
 /// </summary>
-public interface ILeadershipTable
+internal interface ILeadershipTable
 {
     /// <summary>
     /// Creates the missing rows, without a leader. Existing rows are unchanged. A failed call may have created the first of them, but never

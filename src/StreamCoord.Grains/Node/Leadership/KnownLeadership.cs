@@ -10,7 +10,7 @@ namespace StreamCoord.Grains.Leadership;
 /// durable.
 /// </summary>
 /// <remarks>A leader stores a row before acting on it, so at least one replica that may lead the partition has the newest row.</remarks>
-public sealed class KnownLeadership : IKnownRows, IAsyncDisposable
+internal sealed class KnownLeadership : IKnownRows, IAsyncDisposable
 {
     /// <summary>The file's name in the data directory.</summary>
     public const string FileName = "leadership.db";

@@ -1,7 +1,7 @@
 namespace StreamCoord.Grains.Leadership;
 
 /// <summary>The result of <see cref="ILeadershipTable.ReadChangesAsync"/>. Immutable.</summary>
-public sealed class LeadershipChanges(IReadOnlyList<LeadershipRow> rows, bool isWhole, string? cursor)
+internal sealed class LeadershipChanges(IReadOnlyList<LeadershipRow> rows, bool isWhole, string? cursor)
 {
     /// <summary>At least the rows that have changed, in no particular order.</summary>
     public IReadOnlyList<LeadershipRow> Rows => rows;

@@ -9,7 +9,7 @@ namespace StreamCoord.Grains.Leadership;
 /// <param name="LeaderEpoch">The latest leader epoch; <see cref="LeaderEpoch.Unknown"/> if the partition has never had a leader.</param>
 /// <param name="LeaderNode">The node that claimed that epoch, or null.</param>
 /// <param name="InSync">The in-sync replicas, the eligible replicas and the row's version.</param>
-public sealed record LeadershipRow(
+internal sealed record LeadershipRow(
     TopicId TopicId,
     int Partition,
     Assignment Assignment,

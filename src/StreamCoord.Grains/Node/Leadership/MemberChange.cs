@@ -6,4 +6,4 @@ namespace StreamCoord.Grains.Leadership;
 /// <param name="TopicId">The topic id.</param>
 /// <param name="Partition">The partition index.</param>
 /// <param name="Change">The new set, and the expected epoch and version.</param>
-public readonly record struct MemberChange(TopicId TopicId, int Partition, InSyncChange Change);
+internal readonly record struct MemberChange(TopicId TopicId, int Partition, InSyncChange Change);

@@ -5,4 +5,4 @@ namespace StreamCoord.Grains.Leadership;
 /// <summary>The initial replicas of a new partition. Immutable.</summary>
 /// <param name="Replicas">The distinct assigned nodes, preferred leader first.</param>
 /// <param name="InSync">The initial in-sync replicas; at least one.</param>
-public sealed record PartitionReplicas(IReadOnlyList<NodeId> Replicas, IReadOnlyList<ReplicaId> InSync);
+internal sealed record PartitionReplicas(IReadOnlyList<NodeId> Replicas, IReadOnlyList<ReplicaId> InSync);

@@ -13,7 +13,7 @@ namespace StreamCoord.Grains.Recovery;
 /// recover</c>). Each silo reports its local state and waits; the first to see enough reports writes the table. Runs before the silo
 /// registers in the database. Safe to interrupt and rerun; not thread-safe.
 /// </summary>
-public sealed partial class ClusterRecovery
+internal sealed partial class ClusterRecovery
 {
     private static readonly TimeSpan LookInterval = TimeSpan.FromMilliseconds(500);
 

@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Storage;
 /// The database for grain storage and the leadership table: the silo's own SQLite file or a PostgreSQL server. Owns its connections.
 /// Thread-safe; a completed write is durable.
 /// </summary>
-public sealed class Database : IAsyncDisposable
+internal sealed class Database : IAsyncDisposable
 {
     /// <summary>The default pool size. Several silos must fit within PostgreSQL's default of 100 connections.</summary>
     private const int ConnectionsMax = 16;

@@ -1,7 +1,7 @@
 namespace StreamCoord.Grains.Storage;
 
 /// <summary>The database cannot be used in its current state. The message gives the reason and the remedy.</summary>
-public sealed class DatabaseException : Exception
+internal sealed class DatabaseException : Exception
 {
     /// <summary>Creates the exception.</summary>
     public DatabaseException(string message)

@@ -1,7 +1,7 @@
 namespace StreamCoord.Grains.Storage;
 
 /// <summary>Configures cluster membership through the shared database.</summary>
-public static class MembershipHosting
+internal static class MembershipHosting
 {
     /// <summary>
     /// Stores membership in <paramref name="database"/>, which must be PostgreSQL. The caller closes it after the silo stops.

@@ -6,7 +6,7 @@ using Orleans.Storage;
 namespace StreamCoord.Grains.Storage;
 
 /// <summary>Adds grain storage to a silo.</summary>
-public static class StorageHosting
+internal static class StorageHosting
 {
     /// <summary>The name of the storage in which Orleans' streams keep their subscriptions.</summary>
     internal const string Subscriptions = "PubSubStore";

@@ -8,7 +8,7 @@ namespace StreamCoord.Grains.ZNodes;
 /// failure, normal startup reads the checkpoint again and reports the error.
 /// </summary>
 /// <remarks>Owns the loaded tree until it is taken, which happens at most once.</remarks>
-public sealed class TreePreload
+internal sealed class TreePreload
 {
     private Task<ZNodeTree?> _reading;
 

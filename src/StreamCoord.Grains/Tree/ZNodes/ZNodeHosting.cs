@@ -13,7 +13,7 @@ using StreamCoord.ZNodes.Copies;
 namespace StreamCoord.Grains.ZNodes;
 
 /// <summary>Adds the znode tree to a silo.</summary>
-public static class ZNodeHosting
+internal static class ZNodeHosting
 {
     /// <summary>
     /// Registers this silo's replica of the tree. Call it before adding Orleans, so that the tree stays current throughout silo startup and
