@@ -162,7 +162,10 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
 
     internal RecoveryBudget Recovery => _context.Recovery;
 
-    /// <summary>The log of a partition. Cheap: nothing is read or created before it is used.</summary>
+    /// <summary>
+    /// Returns the log of a partition, and replaces its configuration even if the log is in use. Cheap: nothing is read or created before
+    /// it is used.
+    /// </summary>
     public PartitionLog Get(TopicId topicId, int partition, LogConfig config)
     {
         PartitionLog log = _logs.GetOrAdd(

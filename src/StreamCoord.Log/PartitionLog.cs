@@ -65,13 +65,13 @@ public sealed class PartitionLog
     /// <summary>Begins and ends leader epochs, commits and truncates. Only for the partition's replica.</summary>
     public LogReplication Replication { get; }
 
-    /// <summary>Applies a leader's pushes. Only for the partition's replica.</summary>
+    /// <summary>Applies a leader's pushes. Only for the partition's replica, and for the recovery of a cluster.</summary>
     public LogFollower Follower { get; }
 
-    /// <summary>Removes old records. For the maintenance jobs, and for the features that limit them.</summary>
+    /// <summary>Runs retention and compaction, and raises the start offset. For the maintenance jobs, the replica and features.</summary>
     public LogMaintenance Maintenance { get; }
 
-    /// <summary>Knows which records are in the tier. Only the leader's <see cref="TierWriter"/> and a push change that.</summary>
+    /// <summary>Knows which records are in the tier. Only the leader's <see cref="TierWriter"/> and the replica change that.</summary>
     public LogTier Tier { get; }
 
     /// <summary>Recovers and closes the files, and has the log's lock.</summary>

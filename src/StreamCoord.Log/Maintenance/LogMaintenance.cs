@@ -9,6 +9,11 @@ namespace StreamCoord.Log.Maintenance;
 /// Removes a log's old records: by retention, by compaction, or because its start offset is raised. It also has the limits that others put
 /// on that. Thread-safe; does not block.
 /// </summary>
+/// <remarks>
+/// Each round creates a new <see cref="LogRetention"/> or <see cref="LogCompaction"/>, so state that outlasts a round belongs here.
+/// Raising the start offset only hides records: the next round of retention deletes their segments. Objects in the tier are deleted by
+/// <see cref="TierRetention"/>, on the leader.
+/// </remarks>
 public sealed class LogMaintenance
 {
     private readonly LogContext _context;

@@ -171,7 +171,8 @@ internal sealed partial class LogRetention(
         return [];
     }
 
-    // While the oldest records are only in the tier, the leader applies the total retention there.
+    // Counts the oldest segments that may leave the disk. StaysReadable is true if their records have not expired, and are read from the
+    // tier afterwards. While the oldest records are only in the tier, the leader applies the total retention there.
     private (int Count, bool StaysReadable) CountDue(SegmentFacts[] segments)
     {
         bool isAllLocal = !tier.IsRemote(positions.ReadableStart);

@@ -8,12 +8,16 @@ namespace StreamCoord.Grains.Topics;
 
 /// <summary>
 /// Owns a topic's leadership rows and znodes; users can also write its config znode. Reentrant, so that <see cref="Describe"/> always
-/// responds immediately from memory. It runs changes one at a time, and each kind of change has its own part.
+/// responds immediately from memory. Each kind of change has its own part, which also validates it.
 /// </summary>
 /// <remarks>
-/// No transaction spans the tree and the table, so each change is ordered to be resumable after a crash.
+/// <see cref="ChangeAsync"/> runs changes one at a time. Reassignments, elections and the configuration of an internal topic bypass it, so
+/// they may run during another change.
+/// <para>A mirror creates, configures and grows its topic through the same parts, so a new check applies to mirrors too. Checks of the
+/// request alone are in <see cref="TopicRules"/>. A feature adds its own as an <see cref="ITopicRule"/>.</para>
+/// <para>No transaction spans the tree and the table, so each change is ordered to be resumable after a crash.</para>
 /// <para>Silos list topics from memory, so a creation, a growth or a deletion is answered after they have read it.</para>
-/// <para>A failed write deactivates the grain, because its state may then differ from the tree.</para>
+/// <para>An exception in <see cref="ChangeAsync"/> deactivates the grain, because its state may then differ from the tree.</para>
 /// </remarks>
 [Reentrant, ReadyPlacement, GrainType("topic")]
 internal sealed partial class TopicGrain(
@@ -174,6 +178,7 @@ internal sealed partial class TopicGrain(
     private Task<TopicReply> ChangeExistingAsync(Func<TopicDescription, Task<TopicReply>> change) =>
         ChangeAsync(async () => Own.Topic is null ? Own.Unknown() : await change(Own.Topic));
 
+    // The topic may have been deleted and created again since the caller learned its id. The change must not reach the new topic.
     private Task<TopicReply> ChangeMeantAsync(Func<TopicDescription, Task<TopicReply>> change) =>
         ChangeExistingAsync(async topic => TopicHandle.IsMeant(topic.TopicId) ? await change(topic) : Own.Unknown());
 
@@ -226,6 +231,7 @@ internal sealed partial class TopicGrain(
         }
     }
 
+    // Another activation has deleted the topic, so this one's state is stale. The caller's retry reaches a new activation.
     private TopicReply GiveWay()
     {
         _hasFailed = true;

@@ -22,8 +22,12 @@ namespace StreamCoord.Grains.Replicas;
 /// Candidacy   any                       Withdraw       Withdrawn
 ///             any                       Stand          Standing
 /// </code>
-/// It starts as Following, Missing and Standing. Any thread may read the properties without a lock. At most one of <see cref="Leader"/> and
-/// <see cref="Follower"/> is set, and both may be used only under <see cref="Gate"/>, except to read a status.
+/// It starts as Following, Missing and Standing. <see cref="BeginEpoch"/> only sets the leader, and <see cref="Settle"/> then chooses the
+/// role. Settle runs for every push, so it usually assigns the role that the replica already has.
+/// <para>
+/// Any thread may read the properties; <see cref="Committed"/> and <see cref="IsVerified"/> take <see cref="Gate"/> themselves. At most one
+/// of <see cref="Leader"/> and <see cref="Follower"/> is set, and both may be used only under that lock, except to read a status.
+/// </para>
 /// </remarks>
 internal sealed partial class ReplicaState : IDisposable
 {
@@ -77,7 +81,10 @@ internal sealed partial class ReplicaState : IDisposable
         Follower.TableSays(row.LeaderEpoch, row.LeaderNode == Self.Node, row.InSync.MayLead(Self));
     }
 
-    /// <summary>Guards the state machines and role changes. Never held during disk, network or database I/O.</summary>
+    /// <summary>
+    /// The replica's lock. Guards the state machines and role changes. Reentrant; never held during disk, network or database I/O.
+    /// The log calls its replica under the log's lock, so a thread that holds this lock must not wait for that one.
+    /// </summary>
     public OrderedLock Gate { get; } = new(LockRank.Replica);
 
     /// <summary>Serializes incoming pushes and epoch claims, including their I/O. Acquired before <see cref="Gate"/>.</summary>
@@ -282,7 +289,10 @@ internal sealed partial class ReplicaState : IDisposable
         }
     }
 
-    /// <summary>Runs an action on the leader state under the lock. Does nothing if this replica is not the leader.</summary>
+    /// <summary>
+    /// Takes the lock, runs an action on the leader state, and then calls <see cref="Settle"/>. Even an action that only reads may thus
+    /// commit records or end the leadership; <see cref="Decide"/> does not settle. Does nothing if this replica is not the leader.
+    /// </summary>
     public void UnderGate(Action<LeaderReplica> action)
     {
         using (Gate.Enter())

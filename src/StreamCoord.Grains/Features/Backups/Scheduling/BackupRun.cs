@@ -10,7 +10,11 @@ namespace StreamCoord.Grains.Backups;
 /// One attempt to store the backup that is due, read it back, and only then delete the old ones. It can be interrupted anywhere, and the
 /// next attempt continues. Saving the progress must fail once another silo is the controller.
 /// </summary>
-/// <remarks><see cref="RunAsync"/> lists the five steps. They follow it in that order, each with the methods that it calls.</remarks>
+/// <remarks>
+/// <see cref="RunAsync"/> lists the five steps. They follow it in that order, each with the methods that it calls. Used once, by one
+/// caller: <see cref="ScheduledBackups"/> creates a run for each attempt, and logs its outcome. Later attempts and other silos know only
+/// what was saved in the <see cref="BackupProgress"/>.
+/// </remarks>
 internal sealed class BackupRun(
     BackupSettings settings,
     IBackups backups,
@@ -30,8 +34,14 @@ internal sealed class BackupRun(
     private static readonly TimeSpan VanishedReportTime = TimeSpan.FromDays(1);
 
     private readonly IBackupStore _store = keys is null ? settings.Target : new EncryptedStore(settings.Target, keys);
+
+    // Assigning this saves nothing. A change survives a crash only after the next SaveAsync.
     private BackupProgress _progress = progress;
+
+    // Set in step 1 if backups are incremental, or earlier ones were. Its progress is added to each save.
     private IncrementalRun? _incremental;
+
+    // What the backup that this run has taken lacks, or null. It reaches the progress only in step 5.
     private string? _gap;
 
     /// <summary>Whether the cluster was restored from a backup.</summary>
@@ -233,7 +243,7 @@ internal sealed class BackupRun(
         }
     }
 
-    // Step 4. The newest archive may also be that of an attempt which ended before this step.
+    // Step 4. The newest archive may also be that of an attempt which ended before this step. If it is already verified, nothing is read.
     private async Task VerifyNewestAsync(string? taken, List<StoredBackup> stored, CancellationToken stop)
     {
         if ((taken ?? stored.FirstOrDefault()?.Name) is { } newest && newest != _progress.Verified)
@@ -249,7 +259,7 @@ internal sealed class BackupRun(
         string? problem;
         try
         {
-            // The leaders have read the objects back.
+            // The leaders read each object of an incremental backup back when they upload it, so only its manifest is read here.
             problem = await new BackupReader(_store, name) { WantsTopic = _ => false }.FindProblemAsync(stop);
         }
         catch (IOException failure)
