@@ -15,6 +15,9 @@ internal interface IBackup : IAsyncDisposable
     /// <summary>Whether the archive is written encrypted.</summary>
     bool IsEncrypted => false;
 
+    /// <summary>What the written archive lacks, or null.</summary>
+    string? Gap => null;
+
     /// <summary>
     /// Writes a tar archive of a data directory that a silo can start from. The manifest comes last, so a truncated archive is detected.
     /// </summary>

@@ -25,6 +25,7 @@ public sealed class BackupRunTests : IDisposable
     private Ledger _ledger = new();
     private byte[]? _content;
     private FixedKeys? _keys;
+    private string? _gap;
 
     public BackupRunTests() => _settings = Read(_directory.Path, []);
 
@@ -58,6 +59,26 @@ public sealed class BackupRunTests : IDisposable
         await RunAsync();
         Assert.StartsWith("streamcoord-ours-000001-", Assert.Single(Files()), StringComparison.Ordinal);
         Assert.True(_progress is { LastSuccess: not null, Pending: null, Error: null });
+    }
+
+    [Theory]
+    [InlineData(1)]
+    [InlineData(2)]
+    [InlineData(3)]
+    public async Task TheGapOfABackup_IsKnownAfterAFailover_UntilAWholeBackupFollows(int saves)
+    {
+        _gap = "It lacks something.";
+        await Assert.ThrowsAsync<IOException>(() => RunAsync(saves));
+        await RunAsync();
+        Assert.Equal(_gap, _progress.ArchiveGap);
+
+        _gap = null;
+        _clock.Set(Year);
+        await Assert.ThrowsAsync<BackupFailedException>(() => RunAsync(fails: true));
+        Assert.NotNull(_progress.ArchiveGap);
+
+        await RunAsync();
+        Assert.Null(_progress.ArchiveGap);
     }
 
     [Fact]
@@ -454,7 +475,7 @@ public sealed class BackupRunTests : IDisposable
 
     private async Task<string?> RunAsync(int saves = int.MaxValue, bool fails = false, bool isRestored = false)
     {
-        await using var source = new Source(_content ??= await SampleArchive.BuildAsync(200_000), fails);
+        await using var source = new Source(_content ??= await SampleArchive.BuildAsync(200_000), fails) { Gap = _gap };
         var claim = new StoreClaim(_settings.Target, _ledger, _clock, "The target", "a test");
         return await new BackupRun(_settings, source, "ours", _progress, SaveAsync, _clock, claim, keys: _keys)
         {
@@ -477,6 +498,8 @@ public sealed class BackupRunTests : IDisposable
     private sealed class Source(byte[] content, bool fails) : IBackups, IBackup
     {
         public Zxid Zxid => Zxid.Zero;
+
+        public string? Gap { get; init; }
 
         public Task<BackupReply> BeginAsync() => Task.FromResult(new BackupReply(ErrorCode.None, null, this));
 

@@ -56,7 +56,7 @@ internal sealed partial class Backup(
 
     public BackupPauses Pauses => pauses;
 
-    /// <summary>What the written archive lacks, or null.</summary>
+    /// <inheritdoc/>
     public string? Gap { get; private set; }
 
     /// <inheritdoc/>

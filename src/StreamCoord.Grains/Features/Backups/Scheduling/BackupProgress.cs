@@ -30,8 +30,18 @@ internal sealed record BackupProgress(
     /// <summary>Why the objects of a backup could not be locked for as long as its archive, or null.</summary>
     public string? LockFailure { get; init; }
 
-    /// <summary>What the last backup lacks, although it was stored; null if it is whole.</summary>
+    /// <summary>What the last backup needs from the tier, but did not find there; null if nothing is missing.</summary>
     public string? Gap { get; init; }
+
+    /// <summary>What could not be put into the last backup; null if it is whole.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? ArchiveGap { get; init; }
+
+    /// <summary>
+    /// The same for the pending archive. Its attempt may end right after the upload, so this is saved before the archive is completed.
+    /// </summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? PendingGap { get; init; }
 
     /// <summary>The newest archive of a target that was then found without it and without a claim, as if its mount were missing.</summary>
     public VanishedBackup? Vanished { get; init; }
@@ -50,6 +60,16 @@ internal sealed record BackupProgress(
     /// <summary>Begins a series of archives that no other cluster has.</summary>
     public static BackupProgress NewSeries(string clusterId) =>
         new() { Series = $"{clusterId}-{RandomNumberGenerator.GetHexString(8, lowercase: true)}" };
+
+    /// <summary>Makes the pending archive the last backup.</summary>
+    public BackupProgress WithCompleted(DateTimeOffset at) =>
+        this with
+        {
+            LastSuccess = at,
+            ArchiveGap = PendingGap,
+            Pending = null,
+            PendingGap = null,
+        };
 
     /// <summary>Notes an archive's key, and forgets the keys that only archives before the oldest one had.</summary>
     public BackupProgress WithKeyUse(string keyId, long number, long oldest) =>

@@ -41,9 +41,6 @@ internal sealed class BackupRun(
     // Set in step 1 if backups are incremental, or earlier ones were. Its progress is added to each save.
     private IncrementalRun? _incremental;
 
-    // What the backup that this run has taken lacks, or null. It reaches the progress only in step 5.
-    private string? _gap;
-
     /// <summary>Whether the cluster was restored from a backup.</summary>
     public bool IsRestored { get; init; }
 
@@ -136,7 +133,7 @@ internal sealed class BackupRun(
             // Abort first, so that the archive cannot appear after the listing.
             await _store.AbortAsync(pending, stop);
             StoredBackup? completed = (await ListOwnAsync(stop)).Find(backup => backup.Name == pending);
-            _progress = _progress with { Pending = null, LastSuccess = completed?.TakenAt ?? _progress.LastSuccess };
+            _progress = completed is null ? _progress with { Pending = null } : _progress.WithCompleted(completed.TakenAt);
             if (completed is not null)
             {
                 _incremental?.NoteCompleted(completed);
@@ -199,7 +196,6 @@ internal sealed class BackupRun(
             {
                 long expectedBytes = Math.Max(backup.ExpectedBytes, listed.FirstOrDefault()?.SizeBytes ?? 0);
                 await Upload.StoreAsync(taken.Name, (output, ended) => WriteAsync(backup, output, ended), expectedBytes, stop);
-                _gap = (backup as Backup)?.Gap;
             }
             else if (!await TryStoreManifestAsync(taken.Name, upload, (Backup)backup, stop))
             {
@@ -207,15 +203,16 @@ internal sealed class BackupRun(
                 continue;
             }
             _incremental?.NoteCompleted(taken);
-            _progress = _progress with { LastSuccess = time.GetUtcNow(), Pending = null, NeedsOldFolder = isCopying };
+            _progress = _progress.WithCompleted(time.GetUtcNow()) with { NeedsOldFolder = isCopying };
             return taken.Name;
         }
 
-        static async Task WriteAsync(IBackup backup, Stream output, CancellationToken ended)
+        async Task WriteAsync(IBackup backup, Stream output, CancellationToken ended)
         {
             await using (backup)
             {
                 await backup.WriteAsync(output, ended);
+                _progress = _progress with { PendingGap = backup.Gap };
             }
         }
     }
@@ -231,9 +228,9 @@ internal sealed class BackupRun(
         {
             return false;
         }
+        _progress = _progress with { PendingGap = upload.Gap };
         await Upload.StoreAsync(name, WriteAsync, json.Length, stop);
         upload.Complete();
-        _gap = upload.Gap;
         return true;
 
         async Task WriteAsync(Stream output, CancellationToken ended)
@@ -268,7 +265,7 @@ internal sealed class BackupRun(
         }
         if (problem is not null)
         {
-            _progress = _progress with { LastSuccess = previous?.TakenAt, Pending = name };
+            _progress = _progress with { LastSuccess = previous?.TakenAt, Pending = name, PendingGap = _progress.ArchiveGap };
             _incremental?.NoteDamaged(_progress.Verified);
             string outcome = await TryDeleteAsync(name, stop) ? "has been deleted" : "could not be deleted";
             throw new BackupFailedException($"{name} was damaged when it was read back, and {outcome}. Check the target. {problem}");
@@ -363,7 +360,7 @@ internal sealed class BackupRun(
     {
         (string? gap, bool isLoss) = tiered is null ? (null, false) : await tiered.CheckAsync(stop);
         // An older archive may be the last copy of what the tier has lost.
-        _progress = _progress with { Gap = isLoss ? $"{gap} No older backup was deleted." : gap ?? _gap };
+        _progress = _progress with { Gap = isLoss ? $"{gap} No older backup was deleted." : gap };
         // Listed last, because the check of the tier takes a while.
         HashSet<long> held = isLoss || old is [] ? [] : await Holds.ListAsync(RestoreHolds.OfArchives(Series), stop);
         old = Array.FindAll(old, backup => !held.Contains(backup.Number));

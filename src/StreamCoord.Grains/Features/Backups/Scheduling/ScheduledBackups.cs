@@ -87,7 +87,7 @@ internal sealed partial class ScheduledBackups(
     /// <summary>Describes the failure of the last attempt, the gap in its archive, or a target that was emptied; otherwise null.</summary>
     private string? Problem =>
         Progress?.Error is { } error ? $"The scheduled backup failed and will be retried: {error}"
-        : Progress?.Gap is { } gap ? $"The last scheduled backup is stored, but has a gap. {gap}"
+        : (Progress?.Gap ?? Progress?.ArchiveGap) is { } gap ? $"The last scheduled backup is stored, but has a gap. {gap}"
         : Progress?.Vanished is { } vanished
             ? $"The backup target '{target.Settings.Location}' no longer has the earlier backups, such as {vanished.Name}. "
                 + "Check its mount. If it is a new target, this problem ends with the first backup after a day."
