@@ -321,8 +321,9 @@ public sealed class FollowerReplica
         return new PushVerdict(PushOutcome.Accepted, beginAt, cutTo, skipped);
     }
 
-    // Other records beyond the leader's end stay until it writes there, and may return with the next failover. Two kinds must go at once:
-    // those that an operator has given up, and those after a new start at which no batch has shown that they continue the leader's log.
+    // The log can end in records of an earlier leader that lie beyond this leader's end. If they stayed, the next failover could commit
+    // them, long after clients were told that they do not exist. So they go at once, unless this replica knows them to be committed. Even
+    // those go after a new start at which no batch has shown that they continue the leader's log.
     private Offset FindSurplus(Push push, bool isNewStart)
     {
         Offset end = push.Batches.Count == 0 ? push.From : push.Batches[^1].NextOffset;
@@ -330,9 +331,8 @@ public sealed class FollowerReplica
         {
             return Offset.None;
         }
-        LeaderEpoch epoch = _log.EpochBefore(end + 1);
-        bool isUnrelated = isNewStart && end == push.From && end > CommittedFloor && epoch < push.Epoch;
-        return isUnrelated || UncleanEpochs.IsBetween(epoch, push.Epoch) ? end : Offset.None;
+        bool isUnrelated = isNewStart && end == push.From && end > CommittedFloor;
+        return _log.EpochBefore(end + 1) < push.Epoch && (isUnrelated || end >= _committed.Offset) ? end : Offset.None;
     }
 
     private bool IsHere(in BatchMark batch, Offset start) =>

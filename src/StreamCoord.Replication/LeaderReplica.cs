@@ -155,6 +155,12 @@ public sealed class LeaderReplica
     /// </summary>
     public bool HasEligible => InSync.Eligible.Count > 0 || Pending is { Eligible.Count: > 0 };
 
+    /// <summary>
+    /// True if no later leader can commit a record of an earlier epoch that this log lacks. Until then, a replica that may lead has not
+    /// shown that it is free of such records.
+    /// </summary>
+    public bool ExcludesEarlierRecords => HighWatermark > _epochStart || Possible.Concat(InSync.Eligible).All(_replies.IsAligned);
+
     // The offset that enough followers have acknowledged for a commit, whatever the leader's own disk has.
     private Offset FollowersReached => _replies.FindAcknowledged(InSync.Members, _options.LaggingMaxOf(InSync.Members.Count));
 
@@ -630,8 +636,11 @@ public sealed class LeaderReplica
         : HoldsBackMajority(member, peer, nowMs) ? "it has not responded to the new leader"
         : "its data directory was replaced";
 
+    // A follower drops an earlier leader's uncommitted records when it reaches the end of this log, or gets the first record of this epoch.
+    // It must not join before that (see ExcludesEarlierRecords).
     private bool Joins(PeerProgress peer, long nowMs) =>
         peer is { Replica: { } replica }
+        && peer.AcknowledgedOffset >= Offset.Min(_epochStart + 1, _log.EndOffset)
         && !IsLearner(replica.Node)
         && peer is { IsUnreachable: false, IsImpaired: false }
         && peer.AcknowledgedOffset >= CommittedBound

@@ -138,6 +138,23 @@ public sealed class FollowerReplicaTests
         Assert.Equal(new PushVerdict(PushOutcome.Accepted, new Offset(20), new Offset(cutTo), 0), verdict);
     }
 
+    [Theory]
+    [InlineData(4, 20, 0, 20)]
+    [InlineData(4, 25, 0, -1)]
+    [InlineData(5, 20, 0, -1)]
+    [InlineData(4, 20, 21, -1)]
+    public void EarlierRecords_BeyondTheLeadersEnd_AreDropped_UnlessCommitted(int written, long leadersEnd, long committed, long cutTo)
+    {
+        var replica = new FollowerReplica(Self, new FixedLog((3, 20), (written, 30)), Options, new LeaderEpoch(5), grantedUntilMs: 0)
+        {
+            Committed = new CommitMark(new Offset(committed), new LeaderEpoch(4)),
+        };
+
+        PushVerdict verdict = replica.Judge(PushAt(epoch: 5, from: 20, before: 3) with { EndOffset = new Offset(leadersEnd) }, nowMs: 0);
+
+        Assert.Equal(new PushVerdict(PushOutcome.Accepted, Offset.None, new Offset(cutTo), 0), verdict);
+    }
+
     [Fact]
     public void Acknowledged_IsNoMoreThanIsFlushed_WhereThatCounts()
     {

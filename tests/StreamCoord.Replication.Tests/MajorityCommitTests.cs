@@ -51,6 +51,34 @@ public sealed class MajorityCommitTests
     }
 
     [Fact]
+    public void EarlierRecords_AreExcluded_OnceNoFollowerHasMore()
+    {
+        LeaderReplica leader = Lead([A, B, C]);
+        Answer(leader, B, 10);
+        Assert.False(leader.ExcludesEarlierRecords);
+        Answer(leader, C, 10, end: 11);
+        Assert.False(leader.ExcludesEarlierRecords);
+
+        Answer(leader, C, 10);
+
+        Assert.True(leader.ExcludesEarlierRecords);
+    }
+
+    [Fact]
+    public void AFollower_Joins_OnlyWithTheFirstRecordOfTheEpoch()
+    {
+        LeaderReplica leader = LeadAligned([A, B], laggingMax: 0);
+        leader.ReplicateTo([A.Node, B.Node, C.Node], _nowMs);
+        _terms[0].End = 20;
+        Answer(leader, C, 10, end: 12);
+        Assert.Null(leader.ProposeChange(_nowMs));
+
+        Answer(leader, C, 15);
+
+        Assert.Equal([A, B, C], leader.ProposeChange(_nowMs)!.Members);
+    }
+
+    [Fact]
     public void OneFollower_GrantsTheLease()
     {
         LeaderReplica leader = LeadAligned([A, B, C]);

@@ -99,19 +99,12 @@ public sealed class FollowerReadTests(ITestOutputHelper output)
     {
         trio.Heal();
         trio.SetAlive([.. trio.Nodes]);
-        for (
-            int round = 1;
+        while (
             trio.Nodes.All(node => node.Replica.Admission.CheckRead() is not null)
-                || trio.Nodes.Any(node => node.Replica.Log.HighWatermark != trio.Nodes[0].Replica.Log.EndOffset);
-            round++
+            || trio.Nodes.Any(node => node.Replica.Log.HighWatermark != trio.Nodes[0].Replica.Log.EndOffset)
         )
         {
             await trio.LiveAsync(100);
-            if (round % 20 == 0 && trio.Nodes.FirstOrDefault(node => node.Replica.Admission.CheckRead() is null) is { } leader)
-            {
-                // A follower keeps records beyond the leader's log end offset until the leader writes at those offsets.
-                _ = leader.AppendAsync("last");
-            }
             foreach (TrioNode due in trio.Nodes.Where(node => node.Replica.Leadership.IsTakeOverDue()))
             {
                 await TryLeadAsync(due);

@@ -48,6 +48,14 @@ internal static class KeyReads
                 {
                     await log.Reads.WaitForRecordsAsync(end + -1, timeout.Token);
                 }
+                // An earlier leader may have written the key only to a follower, which could still lead and commit it.
+                if (!replica.Decide(static (leader, _) => leader?.ExcludesEarlierRecords == true))
+                {
+                    return KeysReply.Refused(
+                        ErrorCode.OffsetNotAvailable,
+                        $"{partition} has a new leader, to which an in-sync replica has not responded yet. Retry."
+                    );
+                }
             }
             (KeysReply reply, IReadOnlyCollection<UndecidedTransaction> skipped) = await log.Keys.ReadAsync(request, timeout.Token);
             // The producers in a mirror's log belong to another cluster.
