@@ -63,7 +63,8 @@ internal abstract class AppWorkload(Cluster cluster, string name, int pauseMs) :
     /// </summary>
     protected async Task<List<T>> ReadAsync<T>(string topic, Func<ConsumedRecord, T> use, int partition = 0)
     {
-        SimulatedSilo silo = World.Pick(Client.Cluster.Serving);
+        // A silo that was declared dead ends as soon as it learns that, and the client would end with it.
+        SimulatedSilo silo = World.Pick([.. Client.Cluster.Serving.Where(each => !Client.Cluster.Members.IsDead(each))]);
         var embedded = new StreamCoordClient(silo.Get<IGrainFactory>(), options: null, null, silo.Process, server: null, World.NewGuid);
         Client.LastAttempt = $"reading {topic}";
         var source = new TopicPartition(topic, partition);

@@ -23,7 +23,10 @@ internal sealed class ProcessDisk(SimulatedProcess process, Drive drive) : ILogD
 
     public void CreateDirectory(string path) => Files.CreateDirectory(path);
 
-    public void DeleteDirectory(string path) => Change().DeleteDirectory(path);
+    // A silo does not time this call, because a large log takes long. If it hangs, the writes of the silo's other threads show the stall.
+    // Here one thread stands in for all of them, so it must not be held by this call.
+    public void DeleteDirectory(string path) =>
+        (drive.Hangs ? throw new IOException("Input/output error") : Change()).DeleteDirectory(path);
 
     public void FlushDirectory(string path) => Change(isFlush: true).FlushDirectory(path);
 
