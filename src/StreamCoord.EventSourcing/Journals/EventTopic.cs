@@ -34,7 +34,7 @@ internal sealed class EventTopic(StreamCoordClient client, EventSourcingOptions 
         {
             if (
                 refreshes
-                || _check is null or { IsFaulted: true }
+                || _check is null or { HasFailed: true }
                 || (_check.IsCompleted && client.Time.GetElapsedTime(_checkedAt) > AgeMax)
             )
             {

@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Log.Tiering;
 
 namespace StreamCoord.Log.Tests.Tiering;
@@ -20,5 +21,20 @@ public sealed class CrowdedCacheTests
         Assert.InRange(cache.SizeBytes, 1, 64 * 1024);
 
         static Task<MemoryStream> DownloadAsync() => Task.Run(() => new MemoryStream());
+    }
+
+    [Fact]
+    public async Task ADownloadThatTimedOut_IsRepeated()
+    {
+        var clock = new FakeTimeProvider();
+        (var cache, var range) = (new DownloadCache(bytesMax: 64 * 1024, clock), new ObjectRange("key", 0, 1));
+        await Assert.ThrowsAnyAsync<OperationCanceledException>(() =>
+            cache.GetAsync<string>(range, () => throw new TaskCanceledException())
+        );
+        Assert.False(cache.Has(range));
+
+        clock.Advance(TimeSpan.FromSeconds(1));
+
+        Assert.Equal("part", await cache.GetAsync(range, () => Task.FromResult("part")));
     }
 }

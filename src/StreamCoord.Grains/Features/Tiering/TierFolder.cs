@@ -45,7 +45,7 @@ internal sealed class TierFolder(
         Task<string> agreed;
         lock (_lock)
         {
-            bool isOutdated = _agreed is null or { IsFaulted: true } || (_agreed.IsCompleted && stored is not null && stored != _known);
+            bool isOutdated = _agreed is null or { HasFailed: true } || (_agreed.IsCompleted && stored is not null && stored != _known);
             agreed = _agreed = isOutdated ? Task.Run(AgreeAsync) : _agreed!;
         }
         return _known = await agreed;

@@ -63,7 +63,7 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
     {
         lock (_lock)
         {
-            return (Find(range) ?? (TryMakeRoom(range, limitBytes, IsSpent) ? Start(range, download) : null)) is { IsFaulted: false };
+            return (Find(range) ?? (TryMakeRoom(range, limitBytes, IsSpent) ? Start(range, download) : null)) is { HasFailed: false };
         }
     }
 
@@ -71,7 +71,7 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
     {
         lock (_lock)
         {
-            return _items.GetValueOrDefault(range) is { Value.IsFaulted: false };
+            return _items.GetValueOrDefault(range) is { Value.HasFailed: false };
         }
     }
 
@@ -125,7 +125,7 @@ internal sealed class DownloadCache(long bytesMax, TimeProvider time)
     private Task<object>? Find(ObjectRange range)
     {
         Item? item = _items.GetValueOrDefault(range);
-        if (item is { Value.IsFaulted: false })
+        if (item is { Value.HasFailed: false })
         {
             item.UsedAt = time.GetTimestamp();
         }
