@@ -51,6 +51,7 @@ internal sealed class GroupsFeature : IFeature
         services.AddSingleton<CoordinatorCoverage>();
         services.AddParticipant<OffsetsPartitions>();
         services.AddParticipant<GroupMaintenance>();
+        services.AddParticipant<InheritedMembers>();
         services.AddParticipant<RewindRounds>();
         services.AddParticipant<TopicImages>();
         services.AddParticipant<DeletedTopicOffsets>();
