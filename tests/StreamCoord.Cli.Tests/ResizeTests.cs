@@ -1,6 +1,8 @@
 using System.Text.Json.Nodes;
+using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Groups;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests;
@@ -28,6 +30,7 @@ public sealed class ResizeTests : IAsyncDisposable
         await Poll.ForAsync(() => _cluster.RunAsync(2, "cluster status -o json"), status => status.Code == 0 && BrokersIn(status) == 4);
 
         Assert.Equal([2, 3, 4], VotersIn(await RunAsync("cluster remove 1 -o json")));
+        Assert.Contains("Node 1 is drained", (await _cluster.RunAsync(2, "cluster replace 3 1")).Error, StringComparison.Ordinal);
         await _cluster.StopAsync(1);
         Assert.Equal([2, 3, 4], VotersIn(await RunAsync("cluster remove 1 -o json")));
 
@@ -66,6 +69,34 @@ public sealed class ResizeTests : IAsyncDisposable
 
         await AwaitSpreadAsync();
         Assert.DoesNotContain(_cluster.Log, line => line.Contains(" Error: ", StringComparison.Ordinal));
+    }
+
+    [Fact]
+    public async Task DeadMembers_AreExpelled_AfterTheirCoordinatorHasMoved()
+    {
+        _cluster.Settings["Groups:ConsumerSessionTimeoutMsMin"] = _cluster.Settings["Groups:ConsumerSessionTimeoutMs"] = "10000";
+        await _cluster.StartAsync(1, 2, 3);
+        await _cluster.AwaitHealthyAsync(2);
+        IGrainFactory grains = _cluster.Server(2).Services.GetRequiredService<IGrainFactory>();
+        var joining = new ConsumerHeartbeatRequest
+        {
+            MemberId = "dead",
+            RebalanceTimeoutMs = 60_000,
+            TopicNames = ["orders"],
+            Owned = [],
+        };
+        await Task.WhenAll(
+            from number in Enumerable.Range(0, 12)
+            let consumers = grains.GetGrain<IConsumerGroupGrain>($"group-{number}")
+            select Poll.ForAsync(() => consumers.ConsumerHeartbeat(joining), reply => reply.Error == ErrorCode.None)
+        );
+
+        await _cluster.StopAsync(1);
+
+        await Poll.ForAsync(
+            () => grains.GetGrain<IGroupCatalogueGrain>(0).List(),
+            listed => listed.Error == ErrorCode.None && listed.Groups.All(each => each.State == GroupState.Empty)
+        );
     }
 
     private static List<int> VotersIn(string json) =>

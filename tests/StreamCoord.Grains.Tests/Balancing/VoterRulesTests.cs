@@ -2,7 +2,7 @@ using StreamCoord.Grains.Balancing;
 
 namespace StreamCoord.Grains.Tests.Balancing;
 
-/// <summary>Each letter is a node, from 1: a voter, an observer, one that is joining, or one that is drained or down.</summary>
+/// <summary>Each letter is a node, from 1: a voter, an observer, or one that is joining, in maintenance, drained or down.</summary>
 public sealed class VoterRulesTests
 {
     [Theory]
@@ -17,6 +17,8 @@ public sealed class VoterRulesTests
     [Theory]
     [InlineData("vvdo", "aaaa", 4)]
     [InlineData("vvd", "aaa", null)]
+    [InlineData("vvvm", "aaaa", 4)]
+    [InlineData("vvvmo", "aaaba", 5)]
     [InlineData("vvoj", "abca", 4)]
     [InlineData("vvvoo", "abcba", 5)]
     public void TheSuccessorOfNodeOne_IsInService_AndInAnotherRackThanThoseThatStay(string seats, string racks, int? successor) =>
@@ -29,7 +31,8 @@ public sealed class VoterRulesTests
                     (role, i) =>
                         new Seat(new NodeId(i + 1), role == 'v', racks?[i..(i + 1)])
                         {
-                            IsInService = role is 'v' or 'o',
+                            IsInService = role is 'v' or 'o' or 'm',
+                            IsInMaintenance = role == 'm',
                             IsJoining = role == 'j',
                         }
                 ),

@@ -26,7 +26,11 @@ internal sealed partial class VoterKeeper(
 
     public Task<QuorumDescription> DescribeAsync() => quorum.DescribeAsync();
 
-    public Task<string?> AddVoterAsync(NodeId node) => quorum.AddVoterAsync(node);
+    public async Task<string?> AddVoterAsync(NodeId node) =>
+        await ReadAsync() is { IsShort: false } rules && rules.Seats.Any(seat => seat.Node == node && seat.IsDrained)
+            ? $"Node {node} is drained, so it would lose the vote again. "
+                + $"To return it to service, run 'streamcoord cluster balance maintenance {node} off'."
+            : await quorum.AddVoterAsync(node);
 
     public async Task<string?> RemoveVoterAsync(NodeId node)
     {
@@ -89,7 +93,8 @@ internal sealed partial class VoterKeeper(
             {
                 IsRunning = isRunning,
                 IsDrained = isDrained,
-                IsInService = isRunning && !member.IsDiskFailing && !isDrained && !policy.Maintenance.Contains(member.Node.Value),
+                IsInService = isRunning && !member.IsDiskFailing && !isDrained,
+                IsInMaintenance = policy.Maintenance.Contains(member.Node.Value),
                 IsJoining = member is { IsVoter: false, IsLive: true, IsDiskFailing: false } && store.Voters.Contains(member.Node),
             };
         return new VoterRules([.. seats], store.VotersMin);

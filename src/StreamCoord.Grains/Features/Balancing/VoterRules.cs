@@ -20,6 +20,7 @@ internal sealed record VoterRules(IReadOnlyList<Seat> Seats, int VotersMin)
         Seats
             .Where(seat => !seat.IsVoter && (seat.IsJoining || seat.IsInService))
             .OrderByDescending(seat => seat.IsJoining)
+            .ThenBy(seat => seat.IsInMaintenance)
             .ThenBy(seat => Seats.Count(other => other.IsVoter && other.Node != leaving && other.Rack == seat.Rack))
             .ThenBy(seat => seat.Node.Value)
             .FirstOrDefault()
@@ -33,7 +34,10 @@ internal sealed record Seat(NodeId Node, bool IsVoter, string? Rack)
 
     public bool IsDrained { get; init; }
 
-    /// <summary>True if it runs, can write, and is neither drained nor in maintenance.</summary>
+    /// <summary>It may stop soon, so it is the last choice. Even then, it is no worse than an empty place.</summary>
+    public bool IsInMaintenance { get; init; }
+
+    /// <summary>True if it runs, can write, and is not drained.</summary>
     public bool IsInService { get; init; }
 
     /// <summary>True if it responds, and votes as soon as it has the log.</summary>
