@@ -55,6 +55,11 @@ public sealed class GrowthTests : IAsyncDisposable
 
         await _cluster.StartAsync(1, 2, 3);
 
+        if (recordsOrigins)
+        {
+            ToolResult verdict = (await _cluster.RunAsync(2, "cluster safe-to-stop 1 --wait")).Done();
+            Assert.DoesNotContain("for lack of other replicas", verdict.Out + verdict.Error, StringComparison.Ordinal);
+        }
         await AwaitReplicasAsync("orders", 3);
         Assert.Contains("first", await RunAsync(2, "consume orders --from-beginning --exit"), StringComparison.Ordinal);
     }

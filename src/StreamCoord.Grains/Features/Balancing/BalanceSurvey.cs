@@ -77,6 +77,22 @@ internal sealed class BalanceSurvey(
         );
     }
 
+    /// <summary>Returns true if the balancer is to add replicas to one of these partitions, and knows no reason why it cannot.</summary>
+    public async Task<bool> IsGrowthDueAsync(IEnumerable<LeadershipRow> rows)
+    {
+        BalancePolicy policy = await policies.ReadAsync();
+        int activeCount = policy.IsWorking ? SeeNodes(policy).In(NodeState.Active).Length : 0;
+        if (rows.Where(row => row.Assignment.Target.Count < activeCount).ToArray() is not [_, ..] small)
+        {
+            return false;
+        }
+        HashSet<(TopicId, int)> pinned = await pins.ReadAsync();
+        Dictionary<TopicId, bool> isChosen = await factors.ReadAsync();
+        return small.Any(row =>
+                row.Assignment.Target.Count < FindReplicasMin(row.TopicId, isChosen) && !pinned.Contains((row.TopicId, row.Partition))
+            ) && await PreviewAsync() is { Unmet: [] };
+    }
+
     /// <param name="roster">The nodes.</param>
     /// <param name="balances">False to plan only for lost and drained nodes.</param>
     public async Task<Findings> PlanAsync(Roster roster, bool balances)
@@ -192,10 +208,7 @@ internal sealed class BalanceSurvey(
                 select new PartitionLoad(row.TopicId, row.Partition, replicas)
                 {
                     Kind = traits[row.TopicId].Kind,
-                    ReplicasMin =
-                        traits[row.TopicId].Kind == PartitionKind.Internal ? cache.Roles.InternalFactor
-                        : isChosen.GetValueOrDefault(row.TopicId, true) ? 0
-                        : Math.Min((int)settings.ReplicationFactor, GrownFactorMax),
+                    ReplicasMin = FindReplicasMin(row.TopicId, isChosen),
                     LeaderRacks = traits[row.TopicId].LeaderRacks,
                     SizeBytes = row.TopicId == TreePartition.TopicId ? 0 : sizes.GetValueOrDefault(key),
                     Traffic = _traffic.Of(row.TopicId, row.Partition),
@@ -205,6 +218,11 @@ internal sealed class BalanceSurvey(
             ];
         }
     }
+
+    private int FindReplicasMin(TopicId topicId, Dictionary<TopicId, bool> isChosen) =>
+        topicId != TreePartition.TopicId && internalTopics.Find(topicId) is not null ? cache.Roles.InternalFactor
+        : isChosen.GetValueOrDefault(topicId, true) ? 0
+        : Math.Min((int)settings.ReplicationFactor, GrownFactorMax);
 
     private async Task<IReadOnlyList<string>> FindLeaderRacksAsync(TopicId topicId)
     {

@@ -22,6 +22,7 @@ internal sealed class StopCheck(
     TopicImages images,
     ReplicaConfigs configs,
     InternalTopics internalTopics,
+    BalanceSurvey survey,
     IQuorum? quorum = null,
     IClusterProblems? problems = null
 ) : IStopCheck
@@ -38,7 +39,7 @@ internal sealed class StopCheck(
         }
         try
         {
-            List<(LeadershipRow, int, int)> partitions = [];
+            List<(LeadershipRow Row, int, int)> partitions = [];
             // A journal that has lost its only other replica must not stop a rolling restart.
             foreach (
                 IGrouping<TopicId, LeadershipRow> topic in (await table.ReadAllAsync())
@@ -64,6 +65,14 @@ internal sealed class StopCheck(
                 nodes.Alive,
                 quorum is null ? [] : (await quorum.DescribeAsync()).Members
             );
+            // The rules only warn of a partition with too few replicas, because waiting would not help. It does after a silo has joined.
+            IEnumerable<LeadershipRow> own = partitions.Select(each => each.Row).Where(row => row.Replicas.Contains(broker));
+            if (verdict is { Obstacles: [], Warnings: [_, ..] } && nodes.Alive.Count > 1 && await survey.IsGrowthDueAsync(own))
+            {
+                const string Growing =
+                    "Partitions of this broker are about to get more replicas. Wait for that, or run 'streamcoord cluster replicate 3'.";
+                return verdict with { Obstacles = [Growing] };
+            }
             return verdict.Obstacles is [] && problems is not null
                 ? verdict with
                 {
