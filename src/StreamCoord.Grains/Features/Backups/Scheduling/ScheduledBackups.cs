@@ -61,7 +61,7 @@ internal sealed partial class ScheduledBackups(
 
     public IEnumerable<ClusterProblem> Problems =>
         Failing
-            .OfEach("", [Problem], ListCommand)
+            .OfEach("", Faults, ListCommand)
             .Concat(Kept.OfEach("", [Undeleted], ListCommand))
             .Concat(Damaged.OfEach("", [Lost], $"backups verify {target.Settings.Location} --all"))
             .Concat(OldFolders.Needed.OfEach("backups", [Borrowed], "tier status"));
@@ -84,18 +84,33 @@ internal sealed partial class ScheduledBackups(
             ? $"{reason} Backups continue. If the target keeps them for a time, raise Backup:Keep to cover it, or set it to 0."
             : null;
 
-    /// <summary>Describes the failure of the last attempt, the gap in its archive, or a target that was emptied; otherwise null.</summary>
-    private string? Problem =>
-        Progress?.Error is { } error ? $"The scheduled backup failed and will be retried: {error}"
-        : (Progress?.Gap ?? Progress?.ArchiveGap) is { } gap ? $"The last scheduled backup is stored, but has a gap. {gap}"
-        : Progress?.Vanished is { } vanished
-            ? $"The backup target '{target.Settings.Location}' no longer has the earlier backups, such as {vanished.Name}. "
-                + "Check its mount. If it is a new target, this problem ends with the first backup after a day."
-        : Progress?.LockFailure is { } unlocked
-            ? $"The objects of a backup may be locked for a shorter time than its manifest. {unlocked} "
-                + "Allow s3:GetObjectRetention and s3:PutObjectRetention, or in Azure to set immutability policies. "
-                + "A tier must be in a bucket with Object Lock too."
-        : null;
+    /// <summary>Lists every reason why a restore may lack data, so that one does not hide another.</summary>
+    private IEnumerable<string> Faults
+    {
+        get
+        {
+            BackupProgress progress = Progress ?? new();
+            if (progress.Error is { } error)
+            {
+                yield return $"The scheduled backup failed and will be retried: {error}";
+            }
+            foreach (string gap in new[] { progress.Gap, progress.ArchiveGap }.OfType<string>())
+            {
+                yield return $"The last scheduled backup is stored, but has a gap. {gap}";
+            }
+            if (progress.Vanished is { } vanished)
+            {
+                yield return $"The backup target '{target.Settings.Location}' no longer has the earlier backups, such as {vanished.Name}. "
+                    + "Check its mount. If it is a new target, this problem ends with the first backup after a day.";
+            }
+            if (progress.LockFailure is { } unlocked)
+            {
+                yield return $"The objects of a backup may be locked for a shorter time than its manifest. {unlocked} "
+                    + "Allow s3:GetObjectRetention and s3:PutObjectRetention, or in Azure to set immutability policies. "
+                    + "A tier must be in a bucket with Object Lock too.";
+            }
+        }
+    }
 
     protected override Task StartAsync()
     {
@@ -180,7 +195,7 @@ internal sealed partial class ScheduledBackups(
         );
         meter.CreateObservableGauge(
             "streamcoord.backup.failing",
-            () => Problem is null ? 0 : 1,
+            () => Faults.Any() ? 1 : 0,
             description: "1 if the last attempt failed, its archive has a gap, or the target has lost the earlier ones."
         );
         return meter;
