@@ -2,6 +2,7 @@ using System.Diagnostics;
 using System.Net;
 using Npgsql;
 using StreamCoord.Grains.Storage;
+using StreamCoord.Silo.Data;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Databases;
 using StreamCoord.TestSupport.Processes;
@@ -70,6 +71,23 @@ public sealed class PostgreSqlTests(PostgreSqlServer server) : IDisposable
         Assert.Contains("The logs of node 1 are in another data directory", output, StringComparison.Ordinal);
         Assert.DoesNotContain("   at ", output, StringComparison.Ordinal);
         await using SiloProcess again = await StartAsync("data", database);
+    }
+
+    [Fact]
+    public async Task Start_WithARecoveryRequestOfAQuorum_CancelsIt()
+    {
+        string database = await CreateDatabaseAsync();
+        await using (SiloProcess first = await StartAsync("data", database))
+        {
+            Assert.Equal(0, await first.StopAsync());
+        }
+        RecoveryRequest.Write(_directory.Combine("data"), without: []);
+
+        (int exitCode, string output) = await SiloProcess.RunToExitAsync(_directory.Combine("data"), Option(database));
+
+        Assert.Equal(1, exitCode);
+        Assert.Contains("recover --database", output, StringComparison.Ordinal);
+        Assert.Null(RecoveryRequest.Find(_directory.Combine("data")));
     }
 
     [Fact]

@@ -71,6 +71,15 @@ internal static class ClusterEntry
             await RegisterAsync(store, directory, restored, logging.CreateLogger(typeof(ClusterEntry)));
             return null;
         }
+        if (store is SqlClusterStore && RecoveryRequest.Find(directory.Path) is not null)
+        {
+            // If the request stayed, it would start a recovery when the cluster moves to a quorum, however much later.
+            RecoveryRequest.Delete(directory.Path);
+            throw new StartRefusedException(
+                $"The recovery that was requested in '{directory.Path}' was canceled, because --data is for a cluster without a database. "
+                    + "Run 'streamcoord cluster recover --database CONNECTION' if you need one, and start this silo again."
+            );
+        }
         KnownLeadership known = await KnownLeadership.OpenAsync(directory.Path);
         try
         {
