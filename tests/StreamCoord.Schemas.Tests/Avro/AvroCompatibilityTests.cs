@@ -53,6 +53,7 @@ public sealed class AvroCompatibilityTests
     )]
     [InlineData("'int'", "{'type':'int','logicalType':'date'}", "", "")]
     [InlineData(Decimal + "10,'scale':2}", Decimal + "10,'scale':4}", Mismatch, Mismatch)]
+    [InlineData(Decimal + "10,'scale':2}", "{'type':'bytes','logicalType':'big-decimal'}", Mismatch, Mismatch)]
     [InlineData(Decimal + "10}", Decimal + "10,'scale':0}", "", "")]
     [InlineData(Decimal + "10,'scale':2}", Decimal + "12,'scale':2}", "", Mismatch)]
     [InlineData(Time + "'timestamp-millis'}", Time + "'timestamp-micros'}", Mismatch, Mismatch)]

@@ -180,6 +180,8 @@ internal sealed class AvroCompatibility(int depthMax)
         {
             (AvroDecimal read, AvroDecimal written) when read.Scale != written.Scale || read.Precision < written.Precision =>
                 $"the reader's decimal({read.Precision}, {read.Scale}) is not the writer's decimal({written.Precision}, {written.Scale})",
+            (AvroDecimal, _) or (_, AvroDecimal) when reader == AvroScalar.BigDecimal || writer == AvroScalar.BigDecimal =>
+                "a decimal and a big-decimal have different encodings",
             (AvroTime read, AvroTime written)
                 when read.Digits != written.Digits || (read.Shape is TimeShape.OfDay) != (written.Shape is TimeShape.OfDay) =>
                 "the reader's time has another unit than the writer's",

@@ -13,6 +13,9 @@ internal class AvroScalar
 {
     public static readonly AvroScalar Plain = new();
 
+    /// <summary>Shown as bytes. Its values contain their scale, so they cannot be read as a decimal.</summary>
+    public static readonly AvroScalar BigDecimal = new();
+
     /// <summary>A valid value, for samples and error messages. Null without a logical type.</summary>
     public virtual string? Example => null;
 
@@ -35,6 +38,7 @@ internal class AvroScalar
                 Attribute(type, "precision"),
                 Attribute(type, "scale") ?? "0"
             ),
+            (AvroKind.Bytes, "big-decimal") => BigDecimal,
             _ => Plain,
         };
 
