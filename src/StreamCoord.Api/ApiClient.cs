@@ -190,7 +190,7 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     private static string? MessageOf(JsonNode? error)
     {
         string? code = TextOf(error, "code");
-        string? message = TextOf(error, "message") ?? TextOf(error, "detail") ?? TextOf(error, "title");
+        string? message = TextOf(error, "message") ?? TextOf(error, "detail") ?? TextOf(error, "title") ?? TextOf(error, "error");
         // The REST Proxy's prefix tells people nothing.
         message = message?.Replace("Payload error. ", "", StringComparison.Ordinal);
         return code is null || message is null ? message ?? code : $"{code}: {message}";

@@ -1,3 +1,5 @@
+using System.Text.Json.Nodes;
+
 namespace StreamCoord.Cli.Tests;
 
 /// <summary>A command that sums up a state does not succeed if it does not know a part of it.</summary>
@@ -35,9 +37,21 @@ public sealed class UnknownStateTests
     }
 
     [Fact]
-    public async Task Status_WithoutAMajority_DoesNotWaitForTheTopics()
+    public async Task Status_OfASiloThatIsNotReady_IsJsonToo()
     {
-        (_answers["/v1/quorum"], _answers["/topics"]) = (FakeGateway.Unavailable, FakeGateway.Hangs);
+        _answers["/health/problems?scope=silo"] = "No contact.";
+
+        ToolResult status = await RunAsync("cluster status -o json");
+
+        Assert.Equal((ExitCodes.Refused, "No contact."), (status.Code, (string?)JsonNode.Parse(status.Out)!["problems"]![0]));
+    }
+
+    [Theory]
+    [InlineData(FakeGateway.Hangs)]
+    [InlineData(FakeGateway.Unavailable)]
+    public async Task Status_WithoutAMajority_DoesWithoutTheTopics(string topics)
+    {
+        (_answers["/v1/quorum"], _answers["/topics"]) = (FakeGateway.Unavailable, topics);
 
         ToolResult status = await RunAsync("cluster status");
 

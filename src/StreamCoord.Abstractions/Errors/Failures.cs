@@ -12,6 +12,10 @@ internal static class Failures
     /// </summary>
     public static bool IsUnavailable(this Exception failure) => failure is OrleansException or TimeoutException or DbException;
 
+    /// <summary>Returns the message without a stack trace. Orleans puts a whole exception into the message of a rejected call.</summary>
+    public static string Brief(this Exception failure) =>
+        failure.Message.Split([$"{Environment.NewLine}   at ", " See InnerException"], 2, StringSplitOptions.None)[0];
+
     /// <summary>Returns true for an exception that no fault or input should cause. A stopping silo disposes what is in use.</summary>
     public static bool IsUnexpected(this Exception failure) =>
         failure

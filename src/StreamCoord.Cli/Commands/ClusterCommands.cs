@@ -52,6 +52,7 @@ internal static class ClusterCommands
             await call.Terminal.Error.WriteLineAsync(problems);
             if (await TryReadAsync(call, HealthApi.Ready()) is null)
             {
+                call.Print(new Status(null, [], null, [], [], null) { Problems = problems.TrimEnd().Split('\n') }, () => { });
                 return ExitCodes.Refused;
             }
         }
@@ -134,8 +135,12 @@ internal static class ClusterCommands
         catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
         {
             doubts.Add("The partitions could not be read in time.");
-            return (quorum, null);
         }
+        catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
+        {
+            doubts.Add($"The partitions could not be read: {refusal.Message}");
+        }
+        return (quorum, null);
     }
 
     // The other problems are those of clients, or do not keep the silos from serving.

@@ -105,7 +105,7 @@ internal sealed class EventResource(IEventLog events, ITreeInspector tree, ZNode
         }
         catch (IOException failure)
         {
-            throw new RequestException(GatewayErrors.Unavailable($"The recorded events cannot be read now. {failure.Message}"));
+            throw new RequestException(GatewayErrors.Unavailable($"The recorded events cannot be read now. {failure.Brief()}"));
         }
     }
 

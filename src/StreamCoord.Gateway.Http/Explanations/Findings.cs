@@ -17,11 +17,22 @@ internal static class Findings
     private const double HotShare = 0.8;
     private const int HotRecordsMin = 1_000;
 
-    public static Explanation OfTopic(TopicDescription topic, IReadOnlySet<NodeId> alive, IReadOnlyList<OpenTransaction> open)
+    // Without a majority, no broker can be declared dead. A silent one may then be down, although it is listed as alive.
+    public static Explanation OfTopic(
+        TopicDescription topic,
+        IReadOnlySet<NodeId> alive,
+        IEnumerable<NodeId> silent,
+        IReadOnlyList<OpenTransaction> open
+    )
     {
+        NodeId[] doubted = [.. silent.Where(node => alive.Contains(node) && topic.Partitions.Any(each => each.Replicas.Contains(node)))];
+        string[] unknown = doubted is []
+            ? []
+            : [$"The topic's state is unknown, because broker {string.Join(", ", doubted)} does not respond."];
         string[] findings =
         [
             .. Limit(topic.Partitions.Select(partition => Offline(topic.Name, partition, alive)).OfType<string>()),
+            .. unknown,
             .. Limit(
                 open.Where(transaction => transaction.AgeMs >= LongTransactionMs)
                     .Select(transaction => $"Consumers with read_committed wait for {transaction.Describe()}.")

@@ -32,7 +32,13 @@ internal sealed class StreamExplanationResource(
     {
         TopicDescription topic = TopicLookup.Unwrap(await DescribeAsync(RequestParameters.Topic(context)));
         (OpenTransaction[] open, string[] gaps) = await ListOpenAsync(context);
-        Explanation found = Findings.OfTopic(topic, Alive, [.. open.Where(transaction => transaction.Partition.Topic == topic.Name)]);
+        IReadOnlyList<NodeId> silent = (await FigureView.OfAsync(context)).Snapshot.Silent;
+        Explanation found = Findings.OfTopic(
+            topic,
+            Alive,
+            silent,
+            [.. open.Where(transaction => transaction.Partition.Topic == topic.Name)]
+        );
         found = found with { Evidence = [.. found.Evidence, .. gaps, .. await TierRoutes.ExplainAsync(context, topic)] };
         return await events.CompleteAsync(found, SubjectKinds.Topic, topic.Name);
     }

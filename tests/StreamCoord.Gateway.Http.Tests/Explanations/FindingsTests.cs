@@ -44,7 +44,18 @@ public sealed class FindingsTests
 
         Assert.Matches(
             expected,
-            Findings.OfTopic(topic, new HashSet<NodeId> { new(alive) }, [new("pay", new("t", 0), transactionAgeMs, 60_000)]).Summary
+            Findings.OfTopic(topic, new HashSet<NodeId> { new(alive) }, [], [new("pay", new("t", 0), transactionAgeMs, 60_000)]).Summary
         );
+    }
+
+    [Theory]
+    [InlineData(2, "unknown, because broker 2 does not respond")]
+    [InlineData(3, "all replicas are in sync")]
+    public void Topic_IsUnknown_WhileOneOfItsBrokersIsSilent(int silent, string expected)
+    {
+        NodeId[] replicas = [new(1), new(2)];
+        var topic = new TopicDescription("t", default, [new(0, new(1), replicas, replicas)], 2, new Dictionary<string, string>());
+
+        Assert.Matches(expected, Findings.OfTopic(topic, new HashSet<NodeId>(replicas) { new(3) }, [new(silent)], []).Summary);
     }
 }

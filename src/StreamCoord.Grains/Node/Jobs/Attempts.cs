@@ -37,8 +37,7 @@ internal sealed partial class Attempts(TimeProvider time, ILogger<Attempts> logg
         catch (Exception failure)
 #pragma warning restore CA1031
         {
-            // Orleans puts a whole exception into the message of a rejected call.
-            return failure.Message.Split([$"{Environment.NewLine}   at ", " See InnerException"], 2, StringSplitOptions.None)[0];
+            return failure.Brief();
         }
     }
 
