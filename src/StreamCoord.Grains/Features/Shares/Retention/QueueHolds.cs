@@ -36,6 +36,9 @@ internal sealed partial class QueueHolds : IRecordHolders
     private long _dueMs = long.MinValue;
     private volatile QueueStarts[] _known = [];
 
+    // The answers that stand in for a coordinator that fails. Only the running survey uses them.
+    private QueueStarts[] _fallbacks = [];
+
     public QueueHolds(
         GroupConfigStore configs,
         ShareRoutes routes,
@@ -89,35 +92,38 @@ internal sealed partial class QueueHolds : IRecordHolders
         {
             if (NowMs >= _dueMs)
             {
-                Task previous = _survey;
-                (_dueMs, _survey) = (NowMs + AgeMsMax, Task.Run(() => SurveyAsync(previous)));
+                (Task previous, bool isReconfigured) = (_survey, _dueMs == long.MinValue);
+                (_dueMs, _survey) = (NowMs + AgeMsMax, Task.Run(() => SurveyAsync(previous, isReconfigured)));
             }
             return _survey;
         }
     }
 
-    private async Task<QueueStarts[]> SurveyAsync(Task previous)
+    private async Task<QueueStarts[]> SurveyAsync(Task previous, bool isReconfigured)
     {
         await previous;
+        // A queue's settings are written when it gets another topic. An earlier answer lacks that topic, and would release its jobs.
+        _fallbacks = isReconfigured ? [] : _fallbacks;
         Task loading = Task.WhenAll(_configs.EnsureLoadedAsync(), _topics.Ready);
         if (await _attempts.TryAsync(() => loading.WaitAsync(Patience, _time)) is { } failure)
         {
             LogUnknown(_logger, failure);
             return [new("", _options.RetainedBytesMax, new(null))];
         }
-        Dictionary<string, StartList> last = _known.ToDictionary(queue => queue.GroupId, queue => queue.Starts);
-        return _known = await Task.WhenAll(
-            from groupId in _configs.Configured
-            let settings = _configs.SettingsOf(groupId)
-            where settings.DelaysRetention
-            select AskAsync(
-                new(groupId, settings.RetainedBytesMax, last.GetValueOrDefault(groupId, new(null)))
-                {
-                    Letters = ShareIds.QueueOf(groupId) is { } queue ? _configs.SettingsOf(queue).DeadLetterTopic : null,
-                    Refusal = settings.RefusesOverflow ? RefusalOf(groupId) : null,
-                }
-            )
-        );
+        Dictionary<string, StartList> last = _fallbacks.ToDictionary(queue => queue.GroupId, queue => queue.Starts);
+        return _known = _fallbacks =
+            await Task.WhenAll(
+                from groupId in _configs.Configured
+                let settings = _configs.SettingsOf(groupId)
+                where settings.DelaysRetention
+                select AskAsync(
+                    new(groupId, settings.RetainedBytesMax, last.GetValueOrDefault(groupId, new(null)))
+                    {
+                        Letters = ShareIds.QueueOf(groupId) is { } queue ? _configs.SettingsOf(queue).DeadLetterTopic : null,
+                        Refusal = settings.RefusesOverflow ? RefusalOf(groupId) : null,
+                    }
+                )
+            );
     }
 
     private static HoldRefusal RefusalOf(string groupId) =>
