@@ -120,6 +120,22 @@ public sealed class MaintenanceTests
     }
 
     [Fact]
+    public async Task Compaction_MayBeDue_WhenTheLogHasRolled()
+    {
+        await using LogHarness harness = await LogHarness.StartAsync(configs: [("cleanup.policy", "compact")]);
+        await harness.AppendAsync(harness.Record("old", "a"));
+        await harness.AppendAsync(harness.Record("new", "a"));
+        await harness.Log.Maintenance.CompactAsync();
+        Assert.False(harness.Log.Maintenance.MayNeedCompaction);
+
+        await harness.Log.Maintenance.RollAsync();
+
+        Assert.True(harness.Log.Maintenance.MayNeedCompaction);
+        await harness.Log.Maintenance.CompactAsync();
+        Assert.Equal([1L], (await harness.ReadAllAsync()).Select(pair => pair.Offset));
+    }
+
+    [Fact]
     public async Task Maintain_CompactsMoreKeysThanFitInMemory_InSeveralPasses()
     {
         await using LogHarness harness = await LogHarness.StartAsync(

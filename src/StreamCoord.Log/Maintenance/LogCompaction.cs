@@ -77,7 +77,7 @@ internal sealed class LogCompaction(
             yield break;
         }
         files.UnderLock(RollOverdue);
-        (OpenLog log, Offset end) = (_log = files.EnsureOpen(), positions.End);
+        (OpenLog log, Offset end, int changes) = (_log = files.EnsureOpen(), positions.End, maintenance.Changes);
         // Opening the log has shown where its records start.
         (CompactionPlan? plan, long dueInMs, bool anchors) = CompactsHere ? Plan(log) : (null, long.MaxValue, maintenance.IsAnchored);
         // After the plan, because a backup that begins later also has every record that replaces another in this pass.
@@ -97,6 +97,7 @@ internal sealed class LogCompaction(
         maintenance.IsAnchored = anchors;
         maintenance.LastLook = new CompactionLook(
             end,
+            changes,
             _config,
             dueInMs > long.MaxValue - _now.SteadyMs ? long.MaxValue : _now.SteadyMs + dueInMs
         );

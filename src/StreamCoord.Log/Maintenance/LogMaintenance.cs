@@ -35,6 +35,9 @@ public sealed class LogMaintenance
     // The last compaction check, or null. Written by the maintenance thread; any thread may read it.
     private volatile CompactionLook? _lastLook;
 
+    // The value of Changes. Accessed atomically from any thread.
+    private int _changes;
+
     internal LogMaintenance(
         LogContext context,
         LogSettings settings,
@@ -71,14 +74,19 @@ public sealed class LogMaintenance
     public HoldRefusal? Refusal => Held.Refusal;
 
     /// <summary>
-    /// Whether compaction may be due: since the last check, the log grew, its configuration changed, or records reached a lag limit. Does
-    /// not open the log.
+    /// Whether compaction may be due: since the last check, the log grew or rolled, its configuration changed, or records reached a lag
+    /// limit. Does not open the log.
     /// </summary>
     public bool MayNeedCompaction =>
-        _settings.Config.Compacts && !_tier.IsTiered && _lastLook?.Holds(_positions.End, _settings.Config, _context.Now.SteadyMs) != true;
+        _settings.Config.Compacts
+        && !_tier.IsTiered
+        && _lastLook?.Holds(_positions.End, Changes, _settings.Config, _context.Now.SteadyMs) != true;
 
     /// <inheritdoc cref="LogManager.FindHolds"/>
     internal Func<Task<RecordHolds>>? FindHolds { get; init; }
+
+    /// <summary>Counts the events that can make compaction due although no record was appended.</summary>
+    internal int Changes => Volatile.Read(ref _changes);
 
     internal HeldBytes Held { get; } = new();
 
@@ -107,11 +115,11 @@ public sealed class LogMaintenance
     public async Task RetainAsync()
     {
         RecordHolds holds = await FindHoldsAsync();
-        // What compaction waits for may have ended without a change of the log.
-        _lastLook = null;
         await UnlessRemovedAsync(() =>
             _context.Io.Maintenance.RunAsync(() => new LogRetention(_context, _settings, _positions, _tier, _files, this, holds).Run())
         );
+        // Retention may have rolled the log, and what compaction waits for may have ended without a change of the log.
+        Interlocked.Increment(ref _changes);
     }
 
     /// <summary>Runs one pass of compaction if that is due, unless its segments have more than so many bytes.</summary>
@@ -150,6 +158,7 @@ public sealed class LogMaintenance
                 if (log.Segments.Length > 0)
                 {
                     _files.GuardDisk(log.FlushedOffset, log.Roll);
+                    Interlocked.Increment(ref _changes);
                 }
             }));
 
