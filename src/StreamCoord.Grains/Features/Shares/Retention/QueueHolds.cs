@@ -13,7 +13,7 @@ namespace StreamCoord.Grains.Shares;
 
 /// <summary>
 /// Tells this silo's replicas which records the queues still need (ADR 0048). Every replica deletes on its own, so every silo asks the
-/// coordinators. An old answer only keeps more. Thread-safe.
+/// coordinators. Thread-safe.
 /// </summary>
 internal sealed partial class QueueHolds : IRecordHolders
 {
@@ -35,9 +35,6 @@ internal sealed partial class QueueHolds : IRecordHolders
     private Task<QueueStarts[]> _survey = Task.FromResult<QueueStarts[]>([]);
     private long _dueMs = long.MinValue;
     private volatile QueueStarts[] _known = [];
-
-    // The answers that stand in for a coordinator that fails. Only the running survey uses them.
-    private QueueStarts[] _fallbacks = [];
 
     public QueueHolds(
         GroupConfigStore configs,
@@ -92,38 +89,35 @@ internal sealed partial class QueueHolds : IRecordHolders
         {
             if (NowMs >= _dueMs)
             {
-                (Task previous, bool isReconfigured) = (_survey, _dueMs == long.MinValue);
-                (_dueMs, _survey) = (NowMs + AgeMsMax, Task.Run(() => SurveyAsync(previous, isReconfigured)));
+                Task previous = _survey;
+                (_dueMs, _survey) = (NowMs + AgeMsMax, Task.Run(() => SurveyAsync(previous)));
             }
             return _survey;
         }
     }
 
-    private async Task<QueueStarts[]> SurveyAsync(Task previous, bool isReconfigured)
+    private async Task<QueueStarts[]> SurveyAsync(Task previous)
     {
         await previous;
-        // A queue's settings are written when it gets another topic. An earlier answer lacks that topic, and would release its jobs.
-        _fallbacks = isReconfigured ? [] : _fallbacks;
         Task loading = Task.WhenAll(_configs.EnsureLoadedAsync(), _topics.Ready);
         if (await _attempts.TryAsync(() => loading.WaitAsync(Patience, _time)) is { } failure)
         {
             LogUnknown(_logger, failure);
             return [new("", _options.RetainedBytesMax, new(null))];
         }
-        Dictionary<string, StartList> last = _fallbacks.ToDictionary(queue => queue.GroupId, queue => queue.Starts);
-        return _known = _fallbacks =
-            await Task.WhenAll(
-                from groupId in _configs.Configured
-                let settings = _configs.SettingsOf(groupId)
-                where settings.DelaysRetention
-                select AskAsync(
-                    new(groupId, settings.RetainedBytesMax, last.GetValueOrDefault(groupId, new(null)))
-                    {
-                        Letters = ShareIds.QueueOf(groupId) is { } queue ? _configs.SettingsOf(queue).DeadLetterTopic : null,
-                        Refusal = settings.RefusesOverflow ? RefusalOf(groupId) : null,
-                    }
-                )
-            );
+        QueueStarts[][] answered = await Task.WhenAll(
+            from groupId in _configs.Configured
+            let settings = _configs.SettingsOf(groupId)
+            where settings.DelaysRetention
+            select AskAsync(
+                new(groupId, settings.RetainedBytesMax, new(null))
+                {
+                    Letters = ShareIds.QueueOf(groupId) is { } queue ? _configs.SettingsOf(queue).DeadLetterTopic : null,
+                    Refusal = settings.RefusesOverflow ? RefusalOf(groupId) : null,
+                }
+            )
+        );
+        return _known = [.. answered.SelectMany(each => each)];
     }
 
     private static HoldRefusal RefusalOf(string groupId) =>
@@ -136,7 +130,7 @@ internal sealed partial class QueueHolds : IRecordHolders
                     + "Let workers finish the oldest jobs, raise that limit, or purge them, which cannot be undone."
         );
 
-    private async Task<QueueStarts> AskAsync(QueueStarts queue)
+    private async Task<QueueStarts[]> AskAsync(QueueStarts queue)
     {
         StartList list = new(null);
         await _attempts.TryAsync(async () =>
@@ -144,7 +138,10 @@ internal sealed partial class QueueHolds : IRecordHolders
                 .ToCoordinatorAsync(queue.GroupId, group => group.ListStarts(), (_, _) => new(null))
                 .WaitAsync(Patience, _time)
         );
-        return list.Topics is null ? queue : queue with { Starts = list };
+        return queue.WithAnswer(
+            list,
+            _known.FirstOrDefault(each => each.GroupId == queue.GroupId && each.Starts.Topics is not null)?.Starts
+        );
     }
 
     [LoggerMessage(2653, LogLevel.Information, "Retention waits, because the configurations of the queues cannot be read: {Reason}")]

@@ -6,7 +6,7 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>Where a share group that delays retention stands. Immutable.</summary>
 /// <param name="GroupId">The group.</param>
 /// <param name="BytesMax">Its <c>share.retention.wait.max.bytes</c>.</param>
-/// <param name="Starts">Its coordinator's last answer. Without one, even its topics are unknown.</param>
+/// <param name="Starts">An answer of its coordinator. Without one, even its topics are unknown.</param>
 internal sealed record QueueStarts(string GroupId, long BytesMax, StartList Starts)
 {
     /// <summary>For the reader of a queue's dead letters, the topic that the queue is configured with.</summary>
@@ -14,6 +14,15 @@ internal sealed record QueueStarts(string GroupId, long BytesMax, StartList Star
 
     /// <summary>Set if the group wants producers refused at its limit.</summary>
     public HoldRefusal? Refusal { get; init; }
+
+    /// <summary>
+    /// Returns what counts for the group after its coordinator was asked. If no answer came, the group may have been rewound or got another
+    /// topic, so it holds everything. Its last answer counts in addition, so that a full queue keeps refusing producers.
+    /// </summary>
+    public QueueStarts[] WithAnswer(StartList answer, StartList? last) =>
+        answer.Topics is null && last is not null
+            ? [this with { Starts = answer }, this with { Starts = last }]
+            : [this with { Starts = answer }];
 
     /// <summary>A start from before a loss of history may be beyond new jobs, so it releases nothing.</summary>
     public RecordHold? Find(TopicId topicId, string? name, int partition, LeaderEpoch epoch) =>
