@@ -3,6 +3,7 @@ using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
 using StreamCoord.Grains.Jobs;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Groups;
 
 namespace StreamCoord.Grains.Groups;
@@ -13,6 +14,7 @@ namespace StreamCoord.Grains.Groups;
 /// </summary>
 internal sealed class InheritedMembers(
     OffsetsPartitions partitions,
+    TopicImages topics,
     IClusterNodes nodes,
     IGrainFactory grains,
     Attempts attempts,
@@ -28,6 +30,8 @@ internal sealed class InheritedMembers(
     /// <summary>A partition may fail while its leader changes. The next round repeats it.</summary>
     protected override async Task RunRoundAsync(CancellationToken stopping)
     {
+        // Without the topics, a group's grain would refuse to start, and nothing would try again.
+        await topics.Ready.WaitAsync(stopping);
         IReadOnlyList<CoordinatorPartition<OffsetsTerm>> used = [];
         await attempts.TryAsync(async () => used = await partitions.FindUsedAsync());
         foreach (CoordinatorPartition<OffsetsTerm> partition in used)
