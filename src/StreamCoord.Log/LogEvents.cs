@@ -22,4 +22,5 @@ internal static class LogEvents
     public const int KeyIndexFailed = 1017;
     public const int KeyIndexDamaged = 1018;
     public const int RecoveryPointFailed = 1019;
+    public const int WalSkipped = 1022;
 }

@@ -210,7 +210,11 @@ internal sealed partial class WriteAheadLog : IDisposable
     private void Replay(IReadOnlyList<WalFile> left)
     {
         (int applied, int skipped) = Segments.Replay(left);
-        LogReplayed(_logger, _directory, applied, skipped);
+        LogReplayed(_logger, _directory, applied);
+        if (skipped > 0)
+        {
+            LogSkipped(_logger, _directory, skipped);
+        }
         if (left.Any(file => file.IsDamaged))
         {
             LogDamaged(_logger, _directory);
@@ -417,12 +421,16 @@ internal sealed partial class WriteAheadLog : IDisposable
         }
     }
 
+    [LoggerMessage(LogEvents.WalReplayed, LogLevel.Information, "{Directory}: replayed {Applied} writes from the write-ahead log.")]
+    private static partial void LogReplayed(ILogger logger, string directory, int applied);
+
     [LoggerMessage(
-        LogEvents.WalReplayed,
-        LogLevel.Information,
-        "{Directory}: replayed {Applied} writes from the write-ahead log. Skipped {Skipped} whose segment is missing or too short."
+        LogEvents.WalSkipped,
+        LogLevel.Error,
+        "{Directory}: {Skipped} writes of the write-ahead log are lost on this silo, because their segments were deleted or cut short "
+            + "while it was down. Find what changed those files. Without another replica, restore the records from a backup."
     )]
-    private static partial void LogReplayed(ILogger logger, string directory, int applied, int skipped);
+    private static partial void LogSkipped(ILogger logger, string directory, int skipped);
 
     [LoggerMessage(
         LogEvents.WalDamaged,

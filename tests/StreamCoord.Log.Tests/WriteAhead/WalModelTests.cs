@@ -55,7 +55,7 @@ public sealed class WalModelTests
             {
                 // The power failed.
             }
-            Assert.DoesNotContain(LogEvents.WalDamaged, process.Events);
+            Assert.DoesNotContain(process.Events, id => id is LogEvents.WalDamaged or LogEvents.WalSkipped);
             replays += process.Events.Count(id => id == LogEvents.WalReplayed);
             disk = disk.Crash(random);
         }

@@ -93,6 +93,18 @@ public sealed class WalTests : IDisposable
     }
 
     [Fact]
+    public async Task ASegmentThatWasCutShort_IsReported()
+    {
+        await CoverAsync("b", "c");
+        using var next = new WalHarness(LoseUnflushed());
+        next.Simulated.Overwrite(Segment, []);
+
+        Assert.Empty(next.Read(Segment));
+
+        Assert.Equal([LogEvents.WalReplayed, LogEvents.WalSkipped], next.Events);
+    }
+
+    [Fact]
     public async Task ALogInOneFile_IsReplayed_WithoutALeftOverSecond()
     {
         await CoverAsync("b", "c");
