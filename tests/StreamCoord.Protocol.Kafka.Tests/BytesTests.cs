@@ -1,5 +1,6 @@
 using System.Buffers;
 using StreamCoord.Protocol.Kafka.Messages;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Protocol.Kafka.Tests;
 
@@ -68,15 +69,14 @@ public sealed class BytesTests
     public void Counts_ThatTheBytesCannotHold_TakeNoMemory(string count)
     {
         byte[] bytes = [.. Convert.FromHexString(count), .. new byte[2_000]];
-        long before = GC.GetAllocatedBytesForCurrentThread();
 
-        Assert.Throws<KafkaFormatException>(() =>
+        Allocations.AssertAtMost(100_000, () => Assert.Throws<KafkaFormatException>(Read));
+
+        void Read()
         {
             var reader = new KafkaReader(bytes);
-            return MetadataRequest.Read(ref reader, 1);
-        });
-
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 100_000);
+            _ = MetadataRequest.Read(ref reader, 1);
+        }
     }
 
     [Theory]

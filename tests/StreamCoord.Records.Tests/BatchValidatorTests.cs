@@ -1,4 +1,5 @@
 using System.Buffers.Binary;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Records.Tests;
 
@@ -19,13 +20,14 @@ public sealed class BatchValidatorTests
     public void A_valid_uncompressed_batch_is_checked_without_allocating()
     {
         byte[] batch = Batches.Sample();
-        BatchValidator.Check(batch, Rules);
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 0; i < 1000; i++)
+
+        Allocations.AssertAtMost(0, () =>
         {
-            BatchValidator.Check(batch, Rules);
-        }
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+            for (int i = 0; i < 1000; i++)
+            {
+                BatchValidator.Check(batch, Rules);
+            }
+        });
     }
 
     [Fact]

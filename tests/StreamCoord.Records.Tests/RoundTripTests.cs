@@ -95,13 +95,15 @@ public sealed class RoundTripTests
     {
         using var builder = new RecordBatchBuilder();
         builder.Append(1, "warm"u8, new byte[4000]);
-        builder.Reset();
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 0; i < 100; i++)
+
+        Allocations.AssertAtMost(0, () =>
         {
-            builder.Append(i, "key"u8, "value"u8);
-        }
-        Assert.Equal(before, GC.GetAllocatedBytesForCurrentThread());
+            builder.Reset();
+            for (int i = 0; i < 100; i++)
+            {
+                builder.Append(i, "key"u8, "value"u8);
+            }
+        });
     }
 
     [Fact]

@@ -127,14 +127,14 @@ public sealed class AclAllowsTests
     {
         AclEntry[] acl = [new(ZNodePermissions.Read, "ip", "10.0.0.0/8"), new(ZNodePermissions.Read, "digest", "a:h")];
         AuthIdentity[] identities = [new("ip", "11.0.0.1"), new("digest", "b:h")];
-        Assert.False(AclRules.Allows(acl, ZNodePermissions.Read, identities));
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        bool isAllowed = false;
-        for (int i = 0; i < 100; i++)
+
+        Allocations.AssertAtMost(0, () =>
         {
-            isAllowed |= AclRules.Allows(acl, ZNodePermissions.Read, identities);
-        }
-        Assert.Equal((0, false), (GC.GetAllocatedBytesForCurrentThread() - before, isAllowed));
+            for (int i = 0; i < 100; i++)
+            {
+                Assert.False(AclRules.Allows(acl, ZNodePermissions.Read, identities));
+            }
+        });
     }
 
     [Fact]

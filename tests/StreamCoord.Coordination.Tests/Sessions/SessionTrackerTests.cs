@@ -173,13 +173,14 @@ public sealed class SessionTrackerTests
         tracker.Advance(0);
         Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 250L * Count);
 
-        before = GC.GetAllocatedBytesForCurrentThread();
-        for (int i = 1; i <= Count; i++)
+        Allocations.AssertAtMost(1_000, () =>
         {
-            tracker.Touch(new SessionId(i));
-        }
-        tracker.Advance(50);
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 1_000);
+            for (int i = 1; i <= Count; i++)
+            {
+                tracker.Touch(new SessionId(i));
+            }
+            tracker.Advance(50);
+        });
         Assert.Equal(Count, AdvanceTo(tracker, 60, 500).Count);
     }
 

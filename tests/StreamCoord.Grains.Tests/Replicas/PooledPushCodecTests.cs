@@ -3,6 +3,7 @@ using Orleans.Serialization;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Partitions;
 using StreamCoord.Replication;
+using StreamCoord.TestSupport;
 
 namespace StreamCoord.Grains.Tests.Replicas;
 
@@ -55,12 +56,8 @@ public sealed class PooledPushCodecTests : IDisposable
     public void Read_ReusesTheMemoryOfDisposedPushes()
     {
         byte[] message = Message;
-        Pooled.Deserialize<ReplicaPush[]>(message)![0].Data.Dispose();
-        long before = GC.GetAllocatedBytesForCurrentThread();
 
-        Pooled.Deserialize<ReplicaPush[]>(message);
-
-        Assert.InRange(GC.GetAllocatedBytesForCurrentThread() - before, 0, 10_000);
+        Allocations.AssertAtMost(10_000, () => Pooled.Deserialize<ReplicaPush[]>(message)![0].Data.Dispose());
     }
 
     [Fact]

@@ -64,7 +64,15 @@ public sealed class RecordTests
         for (int i = 0; i < 2_000; i++)
         {
             byte[] bytes = Damage(one.Expected, random);
-            long before = GC.GetAllocatedBytesForCurrentThread();
+            Allocations.AssertAtMost(
+                AllocatedBytesMin + ((long)AllocatedPerByteMax * bytes.Length),
+                () => TryRead(bytes),
+                () => Convert.ToHexString(bytes)
+            );
+        }
+
+        void TryRead(byte[] bytes)
+        {
             try
             {
                 one.Read(bytes);
@@ -73,11 +81,6 @@ public sealed class RecordTests
             {
                 // Expected.
             }
-            long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-            Assert.True(
-                allocated <= AllocatedBytesMin + ((long)AllocatedPerByteMax * bytes.Length),
-                $"{allocated} bytes for {Convert.ToHexString(bytes)}"
-            );
         }
     }
 

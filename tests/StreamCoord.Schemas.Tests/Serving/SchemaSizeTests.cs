@@ -33,13 +33,10 @@ public sealed class SchemaSizeTests
             start + string.Concat(Enumerable.Range(0, 5_000).Select(i => element.Replace("#", $"{i}"))) + end,
             []
         );
-        _ = Record.Exception(() => ParsedSchema.Parse(type, source));
 
-        long before = GC.GetAllocatedBytesForCurrentThread();
-        _ = Record.Exception(() => ParsedSchema.Parse(type, source));
-        long allocated = GC.GetAllocatedBytesForCurrentThread() - before;
-
-        Assert.InRange(allocated, 0, SchemaSize.Of(source).EstimateMemory(type));
+        Allocations.AssertAtMost(SchemaSize.Of(source).EstimateMemory(type), () =>
+            Record.Exception(() => ParsedSchema.Parse(type, source))
+        );
     }
 
     [Fact]
