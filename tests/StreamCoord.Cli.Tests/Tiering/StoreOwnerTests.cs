@@ -157,6 +157,29 @@ public sealed class StoreOwnerTests : IDisposable
     }
 
     [Fact, RunsIn(TestTier.Soak)]
+    public async Task AClusterThatHasTakenOver_UsesTheTierAtOnce()
+    {
+        const string Create = "topics create after -c remote.storage.enable=true";
+        await using var cluster = new LocalCluster();
+        cluster.Settings["Tier:Location"] = Tier;
+        await cluster.StartAsync(1, 2, 3);
+        (await cluster.RunAsync(1, "topics create before -c remote.storage.enable=true")).Done();
+        await cluster.StopAsync(1, 2, 3);
+        DirectoryInfo claims = Directory.CreateDirectory(Path.Combine(Directory.GetDirectories(Tier).Single(), "owner"));
+        await File.WriteAllTextAsync(Path.Combine(claims.FullName, "0000009999-abc"), "another", TestContext.Current.CancellationToken);
+        await cluster.StartAsync(1, 2, 3);
+        await Poll.ForAsync(
+            () => cluster.RunAsync(1, "tier status"),
+            shown => (shown.Out + shown.Error).Split("by another cluster").Length >= 4
+        );
+        Assert.Contains("by another cluster", (await cluster.RunAsync(1, Create)).Error);
+
+        (await cluster.RunAsync(1, "storage take-over --yes")).Done();
+
+        (await cluster.RunAsync(1, Create)).Done();
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
     public async Task ASiloThatHasMovedAlone_UsesTheTierAtOnce()
     {
         await using var cluster = new LocalCluster();

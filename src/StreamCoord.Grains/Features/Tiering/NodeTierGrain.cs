@@ -44,9 +44,10 @@ internal sealed class NodeTierGrain(Attempts attempts, TierSetup? setup = null, 
         {
             return NoTier;
         }
-        string? mismatch = null;
-        return await attempts.TryAsync(async () => mismatch = await folder.FindMismatchAsync()) is { } failure
-            ? throw new IOException(failure)
-            : mismatch ?? folder.Conflict;
+        string? obstacle = null;
+        string? failure = await attempts.TryAsync(async () =>
+            obstacle = await folder.FindMismatchAsync() ?? await folder.ConfirmConflictAsync()
+        );
+        return failure is null ? obstacle : throw new IOException(failure);
     }
 }

@@ -51,6 +51,10 @@ internal sealed class TierFolder(
         return _known = await agreed;
     }
 
+    /// <summary>Like <see cref="Conflict"/>, but asks the store again, because another silo may have just taken the folder over.</summary>
+    public async Task<string?> ConfirmConflictAsync() =>
+        Conflict is { } conflict && await Claim.IsForeignAsync(Tier.ClaimsOf(await FindAsync())) ? conflict : null;
+
     /// <summary>Whether a cluster that was restored or branched off from this one is still copying the folder.</summary>
     public async Task<bool> IsHeldAsync(CancellationToken stop) =>
         (await _holds.ListAsync(ObjectHolds.Among(Tier.ClaimsOf(await FindAsync())), stop)).Count > 0;
