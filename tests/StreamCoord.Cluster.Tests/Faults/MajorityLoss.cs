@@ -7,9 +7,15 @@ internal sealed class MajorityLoss(TestCluster cluster, ClusterNode survivor)
 {
     private readonly ClusterNode[] _lost = [.. cluster.Nodes.Where(node => node != survivor)];
 
+    private bool _hasChangedRule;
+
     /// <summary>Kills and wipes the others while the survivor is in sync, so that it has every acknowledged write.</summary>
     public async Task LoseAsync()
     {
+        // If a majority commits, a replica can be in sync without the newest acknowledged records.
+        await cluster.SetCommitRuleAsync("in-sync");
+        await cluster.AwaitCommitRuleAsync(isMajority: false);
+        _hasChangedRule = true;
         await cluster.AwaitWholeAsync();
         await Task.WhenAll(_lost.Select(node => node.KillAsync()));
         Array.ForEach(_lost, node => node.Wipe());
@@ -24,5 +30,6 @@ internal sealed class MajorityLoss(TestCluster cluster, ClusterNode survivor)
         cluster.StartAll();
         await cluster.AwaitWholeAsync();
         cluster.IsStoreLost = false;
+        await (_hasChangedRule ? cluster.SetCommitRuleAsync("majority") : Task.CompletedTask);
     }
 }

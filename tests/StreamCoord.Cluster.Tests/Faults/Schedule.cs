@@ -342,15 +342,11 @@ internal sealed class Schedule(TestCluster cluster, SmallDisks disks, Traffic tr
     private async Task LoseMajorityAsync(ClusterNode survivor)
     {
         await SettleAsync();
-        // The survivor may still lag after an earlier fault. If a majority commits, it is then in sync without the newest records.
-        await cluster.SetCommitRuleAsync("in-sync");
-        await cluster.AwaitCommitRuleAsync(isMajority: false);
         var loss = new MajorityLoss(cluster, survivor);
         await loss.LoseAsync();
         Note($"wipe all but {survivor.Number}, and recover");
         await survivor.KillAsync();
         await loss.RecoverAsync();
-        await cluster.SetCommitRuleAsync("majority");
     }
 
     /// <summary>Loses the disk of the last silo to stop, which may be the only in-sync replica.</summary>
