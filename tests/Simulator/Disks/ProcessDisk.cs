@@ -7,35 +7,47 @@ namespace StreamCoord.Simulator.Disks;
 /// </summary>
 internal sealed class ProcessDisk(SimulatedProcess process, Drive drive) : ILogDisk
 {
+    private const string CheckpointDirectory = $"{Machine.DataDirectory}/znodes";
+
     public bool IsWatched => true;
 
     private TestSupport.Disk.SimulatedDisk Files => process.IsAlive ? drive.Files : throw new IOException("The process has ended.");
 
-    public ILogFile Open(string path) => new File(this, (Files.Exists(path) ? Files : Change()).Open(path));
+    public ILogFile Open(string path) => new File(this, (Files.Exists(path) ? Files : Change(IsTimed(path))).Open(path), IsTimed(path));
 
-    public ILogFile OpenRead(string path) => new File(this, Files.OpenRead(path));
+    public ILogFile OpenRead(string path) => new File(this, Files.OpenRead(path), IsTimed(path));
 
     public bool Exists(string path) => Files.Exists(path);
 
-    public void Rename(string path, string newPath) => Change().Rename(path, newPath);
+    public void Rename(string path, string newPath) => Change(IsTimed(path)).Rename(path, newPath);
 
-    public void Delete(string path) => (Files.Exists(path) ? Change() : Files).Delete(path);
+    public void Delete(string path) => (Files.Exists(path) ? Change(IsTimed(path)) : Files).Delete(path);
 
     public void CreateDirectory(string path) => Files.CreateDirectory(path);
 
-    // A silo does not time this call, because a large log takes long. If it hangs, the writes of the silo's other threads show the stall.
-    // Here one thread stands in for all of them, so it must not be held by this call.
-    public void DeleteDirectory(string path) =>
-        (drive.Hangs ? throw new IOException("Input/output error") : Change()).DeleteDirectory(path);
+    public void DeleteDirectory(string path) => Change(isTimed: false).DeleteDirectory(path);
 
-    public void FlushDirectory(string path) => Change(isFlush: true).FlushDirectory(path);
+    public void FlushDirectory(string path) => Change(IsTimed(path), isFlush: true).FlushDirectory(path);
 
     public IReadOnlyList<DiskEntry> List(string path) => Files.List(path);
 
     public VolumeSize MeasureVolume(string path) => Files.MeasureVolume(path);
 
-    private TestSupport.Disk.SimulatedDisk Change(bool isFlush = false, long sizeBytes = 0)
+    private static bool IsTimed(string path) => !path.StartsWith(CheckpointDirectory, StringComparison.Ordinal);
+
+    // A silo does not time the deletion of a log or the writes of a znode checkpoint. If they hang, the writes of its other threads show
+    // the stall. Here one thread stands in for all of them, so these calls fail instead of holding it.
+    private void FailIfItWouldHang(bool isTimed)
     {
+        if (!isTimed && drive.Hangs)
+        {
+            throw new IOException("Input/output error");
+        }
+    }
+
+    private TestSupport.Disk.SimulatedDisk Change(bool isTimed, bool isFlush = false, long sizeBytes = 0)
+    {
+        FailIfItWouldHang(isTimed);
         if (process.IsAlive)
         {
             drive.BeforeChange?.Invoke();
@@ -49,12 +61,13 @@ internal sealed class ProcessDisk(SimulatedProcess process, Drive drive) : ILogD
         }
         while (Coroutine.CanSuspend && process.IsAlive && (drive.Hangs || process.IsPaused))
         {
+            FailIfItWouldHang(isTimed);
             Coroutine.Suspend(drive.Hangs ? drive.AfterHang : resume => process.World.After(100, resume));
         }
         return drive.IsReadOnly ? throw new IOException("Read-only file system") : Files;
     }
 
-    private sealed class File(ProcessDisk disk, ILogFile file) : ILogFile
+    private sealed class File(ProcessDisk disk, ILogFile file, bool isTimed) : ILogFile
     {
         public long LengthBytes => file.LengthBytes;
 
@@ -66,25 +79,25 @@ internal sealed class ProcessDisk(SimulatedProcess process, Drive drive) : ILogD
 
         public void Write(ReadOnlySpan<byte> bytes, long position)
         {
-            disk.Change(sizeBytes: bytes.Length);
+            disk.Change(isTimed, sizeBytes: bytes.Length);
             file.Write(bytes, position);
         }
 
         public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
         {
-            disk.Change(sizeBytes: buffers.Sum(buffer => buffer.Length));
+            disk.Change(isTimed, sizeBytes: buffers.Sum(buffer => buffer.Length));
             file.Write(buffers, position);
         }
 
         public void SetLength(long lengthBytes)
         {
-            disk.Change();
+            disk.Change(isTimed);
             file.SetLength(lengthBytes);
         }
 
         public void Flush()
         {
-            disk.Change(isFlush: true);
+            disk.Change(isTimed, isFlush: true);
             file.Flush();
         }
 
