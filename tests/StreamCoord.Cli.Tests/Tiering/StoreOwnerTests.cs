@@ -176,7 +176,21 @@ public sealed class StoreOwnerTests : IDisposable
 
         (await cluster.RunAsync(1, "storage take-over --yes")).Done();
 
+        Assert.DoesNotContain("by another cluster", (await cluster.RunAsync(1, "tier status")).Out);
         (await cluster.RunAsync(1, Create)).Done();
+    }
+
+    [Fact]
+    public async Task AnIdleTier_ThatCannotBeRead_IsNotHealthy()
+    {
+        await using Site site = await StartAsync("original");
+        await UploadAsync(site, "kept", "k");
+        await Poll.ForAsync(() => site.TryAsync("tier status"), status => status.Code == ExitCodes.Done);
+
+        Directory.Move(Tier, _files.Combine("unmounted"));
+
+        ToolResult status = await site.TryAsync("tier status");
+        Assert.Equal((ExitCodes.Refused, true), (status.Code, status.Out.Contains($"Node 1: The tier '{Tier}' lacks")));
     }
 
     [Fact, RunsIn(TestTier.Soak)]

@@ -26,17 +26,19 @@ internal sealed class NodeTierGrain(Attempts attempts, TierSetup? setup = null, 
 {
     public const string NoTier = "It has no tier. Start all silos with --tier s3://bucket/prefix, or with a directory that they share.";
 
-    public Task<TierStatus> Describe(string? topic) =>
-        Task.FromResult(
-            new TierStatus(
-                setup?.Location,
-                [.. job?.Partitions.Where(each => topic is null || each.Partition.Topic == topic) ?? []],
-                [.. job?.Problems ?? []]
-            )
-            {
-                HasOtherOwner = folder?.Conflict is not null,
-            }
-        );
+    public async Task<TierStatus> Describe(string? topic)
+    {
+        // Another silo may have just taken the folder over. If the store does not say so, the conflict stays listed.
+        await (folder?.Conflict is null ? Task.CompletedTask : attempts.TryAsync(folder.ConfirmConflictAsync));
+        return new TierStatus(
+            setup?.Location,
+            [.. job?.Partitions.Where(each => topic is null || each.Partition.Topic == topic) ?? []],
+            [.. job?.Problems ?? []]
+        )
+        {
+            HasOtherOwner = folder?.Conflict is not null,
+        };
+    }
 
     public async Task<string?> FindObstacle()
     {

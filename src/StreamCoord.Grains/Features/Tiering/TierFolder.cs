@@ -55,6 +55,10 @@ internal sealed class TierFolder(
     public async Task<string?> ConfirmConflictAsync() =>
         Conflict is { } conflict && await Claim.IsForeignAsync(Tier.ClaimsOf(await FindAsync())) ? conflict : null;
 
+    /// <summary>Reads from the folder. Without that, an idle tier would look healthy after it has lost its mount or its rights.</summary>
+    /// <exception cref="IOException">The folder cannot be read.</exception>
+    public async Task ProbeAsync() => await RequireMarkerAsync(await FindAsync());
+
     /// <summary>Whether a cluster that was restored or branched off from this one is still copying the folder.</summary>
     public async Task<bool> IsHeldAsync(CancellationToken stop) =>
         (await _holds.ListAsync(ObjectHolds.Among(Tier.ClaimsOf(await FindAsync())), stop)).Count > 0;

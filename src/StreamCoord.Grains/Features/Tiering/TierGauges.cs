@@ -9,7 +9,7 @@ internal sealed class TierGauges(Tiers tiers, TierJob job) : IGaugeSource
 {
     public async Task<IReadOnlyList<Gauge>> MeasureAsync()
     {
-        TieredPartition[] all = (await tiers.DescribeAsync(null)).Partitions;
+        TieredPartition[] all = await tiers.ListPartitionsAsync();
 
         // Only a leader reports a partition. Without it, the sums would look as if objects had been deleted.
         return job.Uploaded.Except(all.Select(each => each.Partition)).Any()

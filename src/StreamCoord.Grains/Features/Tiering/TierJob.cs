@@ -188,6 +188,7 @@ internal sealed partial class TierJob(
         {
             await replicas.FindAsync(partition.TopicId, partition.Partition);
         }
+        await services.Folder.ProbeAsync();
     }
 
     [LoggerMessage(3201, LogLevel.Warning, "Tiered storage: {Problem}")]

@@ -28,6 +28,7 @@ internal sealed class Tiers(
 ) : ITiers
 {
     private static readonly TimeSpan StatusTimeout = TimeSpan.FromSeconds(3);
+    private static readonly TimeSpan ProbeTimeout = TimeSpan.FromSeconds(10);
     private static readonly TimeSpan CheckTimeout = TimeSpan.FromSeconds(20);
 
     private Tier Tier => tier ?? throw new IOException($"Node {nodes.Self}: {NodeTierGrain.NoTier}");
@@ -38,26 +39,10 @@ internal sealed class Tiers(
         {
             return new TierStatus(null, [], []);
         }
-        TierStatus[] all = await Task.WhenAll(
-            nodes
-                .Running.OrderBy(node => node.Value)
-                .Select(async node =>
-                {
-                    var status = new TierStatus(null, [], []);
-                    string? failure = await attempts.TryAsync(async () =>
-                        status = await GrainOf(node).Describe(topic).WaitAsync(StatusTimeout, time)
-                    );
-                    string[] problems =
-                        failure is not null ? [$"It did not respond: {failure}"]
-                        : status.Location is null ? [NodeTierGrain.NoTier]
-                        : status.Problems;
-                    return status with { Problems = [.. problems.Select(problem => $"Node {node}: {problem}")] };
-                })
-        );
-        IEnumerable<TieredPartition> partitions = all.SelectMany(each => each.Partitions)
-            .DistinctBy(each => each.Partition)
-            .OrderBy(each => each.Partition.Topic, StringComparer.Ordinal)
-            .ThenBy(each => each.Partition.Partition);
+        Task<string[]> probing = topic is null ? ProbeAsync() : Task.FromResult<string[]>([]);
+        TierStatus[] all = await AskNodesAsync(topic);
+        TieredPartition[] partitions = PartitionsOf(all);
+        IEnumerable<string> failures = (await probing).Union(all.SelectMany(each => each.Problems));
         string[] restoring =
             topic is null && await catalog.MeasureSharedBytesAsync() is > 0 and var bytes
                 ?
@@ -76,14 +61,17 @@ internal sealed class Tiers(
         string[] missing = leaderless == 0 ? [] : [$"The sizes lack {leaderless} partition(s), whose leaders have not reported them."];
         return new TierStatus(
             setup!.Location,
-            [.. partitions],
-            [.. all.SelectMany(each => each.Problems), .. restoring, .. copying.OfType<string>(), .. missing],
+            partitions,
+            [.. failures, .. restoring, .. copying.OfType<string>(), .. missing],
             topic is null ? (await pins.ListAsync()).Count : 0
         )
         {
             HasOtherOwner = Array.Exists(all, each => each.HasOtherOwner),
         };
     }
+
+    /// <summary>Returns the partitions that their leaders have reported.</summary>
+    public async Task<TieredPartition[]> ListPartitionsAsync() => PartitionsOf(await AskNodesAsync(null));
 
     public async Task<string?> FindObstacleAsync()
     {
@@ -154,6 +142,47 @@ internal sealed class Tiers(
         }
         return mismatch;
     }
+
+    private static TieredPartition[] PartitionsOf(TierStatus[] all) =>
+        [
+            .. all.SelectMany(each => each.Partitions)
+                .DistinctBy(each => each.Partition)
+                .OrderBy(each => each.Partition.Topic, StringComparer.Ordinal)
+                .ThenBy(each => each.Partition.Partition),
+        ];
+
+    // Each silo probes the store once a minute. The one that is asked does it now.
+    private async Task<string[]> ProbeAsync()
+    {
+        string? failure;
+        try
+        {
+            failure = await attempts.TryAsync(folder!.ProbeAsync).WaitAsync(ProbeTimeout, time);
+        }
+        catch (TimeoutException)
+        {
+            failure = $"The tier '{setup!.Location}' did not answer within {ProbeTimeout.TotalSeconds} s. Check the mount or the bucket.";
+        }
+        return failure is null ? [] : [$"Node {nodes.Self}: {failure}"];
+    }
+
+    private Task<TierStatus[]> AskNodesAsync(string? topic) =>
+        Task.WhenAll(
+            nodes
+                .Running.OrderBy(node => node.Value)
+                .Select(async node =>
+                {
+                    var status = new TierStatus(null, [], []);
+                    string? failure = await attempts.TryAsync(async () =>
+                        status = await GrainOf(node).Describe(topic).WaitAsync(StatusTimeout, time)
+                    );
+                    string[] problems =
+                        failure is not null ? [$"It did not respond: {failure}"]
+                        : status.Location is null ? [NodeTierGrain.NoTier]
+                        : status.Problems;
+                    return status with { Problems = [.. problems.Select(problem => $"Node {node}: {problem}")] };
+                })
+        );
 
     private async Task<TierCheck> CheckAsync(TierPartition partition, bool acceptsLoss, CancellationToken stop)
     {

@@ -75,11 +75,17 @@ public sealed class StoreClaim(IObjectStore store, IClaimLedger ledger, TimeProv
     /// </summary>
     public Task<bool> ConfirmAsync(string folder) => RenewAsync(folder, Mode.Delete);
 
-    /// <summary>Whether only a take-over lets this cluster write. Writes nothing.</summary>
+    /// <summary>Whether only a take-over lets this cluster write. Writes nothing, and forgets a conflict that has ended.</summary>
     public async Task<bool> IsForeignAsync(string folder)
     {
+        Tuple<string, string>? conflict = _conflict;
         (List<Listed> claims, string? doubt) = await InspectAsync(folder);
-        return doubt is not null || claims.Exists(claim => !claim.IsOwn);
+        bool isForeign = doubt is not null || claims.Exists(claim => !claim.IsOwn);
+        if (!isForeign && conflict?.Item1 == folder)
+        {
+            Interlocked.CompareExchange(ref _conflict, null, conflict);
+        }
+        return isForeign;
     }
 
     /// <summary>Makes this cluster the owner. The former owner notices at its next renewal.</summary>
