@@ -16,15 +16,14 @@ public static class DiskErrors
     public static bool IsFull(IOException exception) =>
         exception.HResult is NoSpace or FileTooBig or QuotaExceeded or MacQuotaExceeded or WindowsDiskFull or WindowsHandleDiskFull;
 
-    /// <summary>Returns the error message for a failed write or flush.</summary>
+    /// <summary>Returns the error message for a failed write or flush. Followers may have the records, and may still commit them.</summary>
     public static string Describe(IOException exception) =>
         exception switch
         {
             NewerFormatException or Tiering.TierException => exception.Message,
-            _ when IsFull(exception) =>
-                "The disk is full (or the file-size limit or quota was reached). None of these records was written. "
-                    + "Free up space or lower retention; appends resume automatically.",
-            _ => $"The disk failed: {exception.Message} None of these records was written. The next request retries the disk.",
+            _ when IsFull(exception) => "The disk is full (or the file-size limit or quota was reached). "
+                + "Free up space or lower retention; appends resume automatically.",
+            _ => $"The disk failed: {exception.Message.TrimEnd('.')}. The next request retries the disk.",
         };
 
     internal static bool IsReadOnly(IOException exception) =>

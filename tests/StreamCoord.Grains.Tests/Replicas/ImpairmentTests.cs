@@ -98,6 +98,19 @@ public sealed class ImpairmentTests
     }
 
     [Fact]
+    public async Task LeaderWhoseFlushHasFailed_KnowsThatFollowersMayCommitMore()
+    {
+        await using ReplicaTrio trio = await StartAsync();
+        TrioNode leader = trio.Nodes[0];
+        Assert.True(leader.Replica.Admission.HasAllThatMayCommit());
+
+        leader.Disk.FlushFailures = 1;
+        Assert.Equal(ErrorCode.KafkaStorageError, (await leader.AppendAsync("pushed, but not flushed")).Error);
+
+        Assert.Equal((new Offset(Records), false), (leader.Replica.Log.EndOffset, leader.Replica.Admission.HasAllThatMayCommit()));
+    }
+
+    [Fact]
     public async Task FollowerOnAFullDisk_IsNotWaitedFor_AndComesBackWhenThereIsRoom()
     {
         await using ReplicaTrio trio = await StartAsync();

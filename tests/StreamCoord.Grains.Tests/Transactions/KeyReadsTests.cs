@@ -37,6 +37,24 @@ public sealed class KeyReadsTests
     }
 
     [Fact]
+    public async Task AnotherPartitionsClaim_AfterAFailedWrite_IsAnsweredInANewEpoch()
+    {
+        await using TreeSilo silo = await StartAsync(new MarkerGate(), hasIndex: true);
+        IPartitionGrain partition = silo.Grains.GetGrain<IPartitionGrain>(Partition.ToString());
+        LeaderEpoch before = (await partition.Describe()).LeaderEpoch;
+        using var builder = new RecordBatchBuilder();
+        builder.Append(900_000_000_000, Key, new byte[100_000]);
+        silo.Disk.CapacityBytes = silo.Disk.UsedBytes + 50_000;
+        Assert.Equal(ErrorCode.KafkaStorageError, (await partition.Append(new(builder.Build(), RequiredAcks.All))).Error);
+        silo.Disk.CapacityBytes = long.MaxValue;
+
+        KeysReply reply = await partition.AsReference<IPartitionKeysGrain>().ReadKeys(Latest with { Claimant = 1 });
+
+        Assert.Null(ValueOf(reply));
+        Assert.True((await partition.Describe()).LeaderEpoch > before);
+    }
+
+    [Fact]
     public async Task ATopicWithoutTheIndex_RefusesReadsAndRequiredConditions()
     {
         await using TreeSilo silo = await StartAsync(new MarkerGate(), hasIndex: false);

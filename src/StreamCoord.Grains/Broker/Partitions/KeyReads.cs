@@ -48,12 +48,12 @@ internal static class KeyReads
                 {
                     await log.Reads.WaitForRecordsAsync(end + -1, timeout.Token);
                 }
-                // An earlier leader may have written the key only to a follower, which could still lead and commit it.
-                if (!replica.Decide(static (leader, _) => leader?.ExcludesEarlierRecords == true))
+                // The key may be only on a follower, which could still lead and commit it.
+                if (!replica.Admission.HasAllThatMayCommit())
                 {
                     return KeysReply.Refused(
                         ErrorCode.OffsetNotAvailable,
-                        $"{partition} has a new leader, to which an in-sync replica has not responded yet. Retry."
+                        $"{partition} is starting a new leader epoch, which an in-sync replica has not confirmed yet. Retry."
                     );
                 }
             }

@@ -106,7 +106,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     /// <inheritdoc/>
     public Task<KeysReply> ReadKeys(KeysRequest request) =>
         RunAsync(
-            ServeAsync,
+            request is { Claimant: not null } ? ServeInEpochAsync : ServeAsync,
             replica => KeyReads.ReadAsync(_partition, replica, request, parts.Checks.ClaimsOf(replica.Log), GrainFactory, parts.Time),
             leader => leader.ReadKeys(request),
             KeysReply.Refused
@@ -357,11 +357,10 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
     }
 
     // For reads: a leader that cannot start a new epoch because its disk is full still serves them.
-    private async ValueTask<Access> ServeAsync()
-    {
-        Access access = _replica is { IsLeading: true } leading && !HasLostName ? Access.To(leading) : await LeadAsync();
-        return access.Replica?.Admission.CheckRead() is var (error, message) ? Access.Refused(error, message) : access;
-    }
+    private ValueTask<Access> ServeAsync() =>
+        _replica is { IsLeading: true } leading && !HasLostName ? new(Access.To(leading).ForReading()) : ServeInEpochAsync();
+
+    private async ValueTask<Access> ServeInEpochAsync() => (await LeadAsync()).ForReading();
 
     private ValueTask<Access> LeadAsync() =>
         _replica is { IsLeading: true, Log.NeedsEpoch: false } leading && !HasLostName
@@ -469,5 +468,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         public static Access To(PartitionReplica replica) => new(replica, null, ErrorCode.None, "");
 
         public static Access Refused(ErrorCode error, string message) => new(null, null, error, message);
+
+        public Access ForReading() => Replica?.Admission.CheckRead() is var (error, message) ? Refused(error, message) : this;
     }
 }

@@ -68,6 +68,18 @@ internal sealed class ReplicaAdmission(ReplicaState state, PartitionLog log, Rep
         }
     }
 
+    /// <summary>
+    /// True if no record that this log lacks can still be committed. Followers may have such records from an earlier leader, or from this
+    /// one if a failed flush has truncated its log. Only a new epoch makes them drop those.
+    /// </summary>
+    public bool HasAllThatMayCommit()
+    {
+        using (state.Gate.Enter())
+        {
+            return state.Leader is { ExcludesEarlierRecords: true } leader && leader.Epoch == log.Epoch;
+        }
+    }
+
     /// <summary>True if the lease lasts so long without a renewal. Whatever can end it sooner raises the log's signal.</summary>
     public bool KeepsLease(int durationMs)
     {
