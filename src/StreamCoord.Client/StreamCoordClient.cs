@@ -144,11 +144,6 @@ public sealed class StreamCoordClient
         );
     }
 
-    /// <summary>The same with the default partitioner, for programs that were compiled without that parameter.</summary>
-    public Topic<TKey, TValue> Topic<TKey, TValue>(string name, ISerde<TKey>? keySerde, ISerde<TValue>? valueSerde)
-        where TKey : notnull
-        where TValue : notnull => Topic(name, keySerde, valueSerde, partitioner: null);
-
     /// <summary>Uses a topic as a work queue.</summary>
     public JobQueue Queue(string topic) => new(topic, _calls);
 

@@ -11,12 +11,6 @@ namespace StreamCoord.Client;
 /// <summary>Adds typed topics and their formats to a host.</summary>
 public static class TopicHosting
 {
-    /// <summary>Registers a <see cref="Topic{TKey, TValue}"/> with the default partitioner, also under its name.</summary>
-    /// <exception cref="ArgumentException">The name is invalid.</exception>
-    public static IServiceCollection AddTopic<TKey, TValue>(this IServiceCollection services, string name)
-        where TKey : notnull
-        where TValue : notnull => services.AddTopic<TKey, TValue>(name, partitioner: null);
-
     /// <summary>
     /// Registers a <see cref="Topic{TKey, TValue}"/>, also as a keyed service under its name. That is the only way to get one of several
     /// topics with the same types.
@@ -28,7 +22,11 @@ public static class TopicHosting
     /// Kafka's Java client. <see cref="KeyPartitioners.Crc32"/> keeps the partitions that Confluent.Kafka has chosen.
     /// </param>
     /// <exception cref="ArgumentException">The name is invalid, or was registered with another partitioner.</exception>
-    public static IServiceCollection AddTopic<TKey, TValue>(this IServiceCollection services, string name, IKeyPartitioner? partitioner)
+    public static IServiceCollection AddTopic<TKey, TValue>(
+        this IServiceCollection services,
+        string name,
+        IKeyPartitioner? partitioner = null
+    )
         where TKey : notnull
         where TValue : notnull
     {
