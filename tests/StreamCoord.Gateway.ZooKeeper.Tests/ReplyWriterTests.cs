@@ -82,29 +82,6 @@ public sealed class ReplyWriterTests : IDisposable
     }
 
     [Fact]
-    public async Task ATreeWithoutPacing_KeepsTheOrder_AndTheEventLimit()
-    {
-        var sink = new QueuedSink(_writer);
-        var created = new WatchEvent(WatchEventType.Created, "/a", new Zxid(1));
-        foreach (int xid in new[] { 1, 2 })
-        {
-            _writer.Begin(new RequestTicket(new DeleteHandler(), xid, 10, 0), null, ZNodeError.Ok, endsConnection: false);
-            sink.Begin();
-            sink.Event(created, replayed: false);
-            sink.Reply(0, new ZNodeReply());
-            sink.Flush();
-        }
-        Assert.Equal([Xids.Event, 1, Xids.Event, 2], await ReadXidsAsync(4));
-
-        for (int i = 0; i < 5; i++)
-        {
-            sink.Event(created, replayed: false);
-            sink.Flush();
-        }
-        Assert.Contains("ZooKeeper:UnsentEventsMax", await EndedAsync(), StringComparison.Ordinal);
-    }
-
-    [Fact]
     public void RepliesForAStalledClient_CountAgainstTheByteLimit()
     {
         Notify(1);

@@ -115,7 +115,8 @@ public sealed class KerberosTests
 
         public bool IsDisposed { get; private set; }
 
-        public Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated) => Task.FromResult<IKerberosContext>(this);
+        public Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated, string? service) =>
+            Task.FromResult<IKerberosContext>(this);
 
         public byte[] Wrap(ReadOnlySpan<byte> message) => message.ToArray();
 

@@ -52,5 +52,5 @@ public interface IGroup
     GroupReply TryEnd();
 
     /// <summary>Returns what has caused rebalances since the last call, in one sentence each.</summary>
-    IReadOnlyList<string> TakeReasons() => [];
+    IReadOnlyList<string> TakeReasons();
 }

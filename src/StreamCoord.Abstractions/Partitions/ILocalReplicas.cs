@@ -9,13 +9,13 @@ internal interface ILocalReplicas
 
     /// <summary>The producers in a replica's log, which on a follower can be behind; null if this silo has no replica.</summary>
     /// <exception cref="IOException">The disk failed.</exception>
-    ValueTask<IReadOnlyList<ProducerDescription>?> ReadProducersAsync(TopicId topicId, int partition) => default;
+    ValueTask<IReadOnlyList<ProducerDescription>?> ReadProducersAsync(TopicId topicId, int partition);
 
     /// <summary>Counts the local replicas known to be out of sync. Commits do not wait for them, and they cannot become leader.</summary>
     int CountBehind();
 
     /// <summary>True if this silo should be in sync for partitions that other silos have too, and is for none of them.</summary>
-    bool IsBehindEverywhere() => false;
+    bool IsBehindEverywhere();
 }
 
 /// <summary>A replica's size and lag.</summary>

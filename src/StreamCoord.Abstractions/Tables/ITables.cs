@@ -16,11 +16,10 @@ internal interface ITables
     Task<IReadOnlyList<(string Name, string Type)>> ListColumnsAsync(string topic, CancellationToken cancellationToken);
 
     /// <summary>Counts the committed rows and bad records; 0 if there is no table.</summary>
-    async Task<long> CountRowsAsync(string topic) =>
-        await DescribeAsync(topic).ConfigureAwait(false) is { } table ? table.Rows + table.BadRecords : 0;
+    Task<long> CountRowsAsync(string topic);
 
     /// <summary>Counts the rows and bad records that this <c>streamcoord.table.retention.ms</c> would remove; null if unknown.</summary>
-    Task<long?> CountExpiredAsync(string topic, long retentionMs, CancellationToken cancellationToken) => Task.FromResult<long?>(null);
+    Task<long?> CountExpiredAsync(string topic, long retentionMs, CancellationToken cancellationToken);
 
     /// <summary>Commits what the table lacks, if that takes little time, and returns its metadata. Null if there is no table.</summary>
     /// <param name="topic">The topic.</param>

@@ -13,9 +13,6 @@ internal interface ICoordination
     /// <summary>The newest transaction visible to reads on this silo. Never decreases within a process.</summary>
     Zxid AppliedZxid { get; }
 
-    /// <summary>Whether <see cref="Connect"/> follows the protocol of <see cref="IPacedSink"/>. If not, pass it a plain sink.</summary>
-    bool SupportsPacedSinks => false;
-
     /// <summary>False while this silo has no recent confirmation from the tree's leader. It must then accept no connections.</summary>
     bool IsServing => true;
 
@@ -33,7 +30,7 @@ internal interface ICoordination
     /// </summary>
     Task<Zxid> SyncAsync();
 
-    /// <summary>Opens a connection, which orders one client's requests, replies and events.</summary>
+    /// <summary>Opens a connection, which orders one client's requests, replies and events. It paces an <see cref="IPacedSink"/>.</summary>
     ICoordinationConnection Connect(ZNodeCaller caller, IConnectionSink sink);
 
     /// <summary>

@@ -21,11 +21,10 @@ internal interface ITreeInspector
     );
 
     /// <summary>Returns the topmost znodes of applications that every client may change, and that the caller may see. Unordered.</summary>
-    Task<IReadOnlyList<string>> ListOpenAsync(ZNodeCaller caller, int countMax, CancellationToken cancellationToken) =>
-        Task.FromResult<IReadOnlyList<string>>([]);
+    Task<IReadOnlyList<string>> ListOpenAsync(ZNodeCaller caller, int countMax, CancellationToken cancellationToken);
 
     /// <summary>Returns a znode of an application of which the log has a version that the caller may not read, or null.</summary>
-    Task<string?> FindPrivateAsync(ZNodeCaller caller, CancellationToken cancellationToken) => throw new NotSupportedException();
+    Task<string?> FindPrivateAsync(ZNodeCaller caller, CancellationToken cancellationToken);
 
     /// <summary>Lists the sessions of the cluster, regardless of ACLs.</summary>
     Task<IReadOnlyList<LiveSession>> ListSessionsAsync();

@@ -10,7 +10,7 @@ namespace StreamCoord.Coordination.Tree;
 public interface IChangeGuard
 {
     /// <summary>Null unless subtrees belong to their creators.</summary>
-    ISubtreeGuard? Subtrees => null;
+    ISubtreeGuard? Subtrees { get; }
 
     /// <summary>Returns null if the change is allowed, otherwise the error.</summary>
     /// <param name="caller">The caller.</param>
@@ -22,5 +22,5 @@ public interface IChangeGuard
     /// <param name="caller">The caller.</param>
     /// <param name="path">The path.</param>
     /// <param name="isAsked">Whether the caller has asked to read this very path.</param>
-    bool Hides(ZNodeCaller caller, ReadOnlySpan<char> path, bool isAsked = false) => false;
+    bool Hides(ZNodeCaller caller, ReadOnlySpan<char> path, bool isAsked = false);
 }

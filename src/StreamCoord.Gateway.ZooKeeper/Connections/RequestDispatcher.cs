@@ -6,21 +6,9 @@ namespace StreamCoord.Gateway.ZooKeeper.Connections;
 
 /// <summary>Submits one client's requests to the tree, in order. Passed to the handlers. One thread at a time.</summary>
 /// <remarks>Owns the connection to the tree. Tags are unused, because its outbox stores each <see cref="PendingRequest"/>.</remarks>
-internal sealed class RequestDispatcher : IAsyncDisposable
+internal sealed class RequestDispatcher(ICoordination coordination, ZNodeCaller caller, ReplyWriter writer) : IAsyncDisposable
 {
-    private readonly ICoordinationConnection _connection;
-    private readonly ICoordination _coordination;
-    private readonly ReplyWriter _writer;
-
-    // Null if the tree paces the writer itself.
-    private readonly QueuedSink? _queued;
-
-    public RequestDispatcher(ICoordination coordination, ZNodeCaller caller, ReplyWriter writer)
-    {
-        (_coordination, _writer) = (coordination, writer);
-        _queued = coordination.SupportsPacedSinks ? null : new QueuedSink(writer);
-        _connection = coordination.Connect(caller, _queued ?? (IConnectionSink)writer);
-    }
+    private readonly ICoordinationConnection _connection = coordination.Connect(caller, writer);
 
     /// <summary>The client's session and authenticated identities.</summary>
     public ZNodeCaller Caller => _connection.Caller;
@@ -124,7 +112,7 @@ internal sealed class RequestDispatcher : IAsyncDisposable
     /// <returns><see cref="ZNodeError.Ok"/>, or <see cref="ZNodeError.AuthFailed"/>.</returns>
     public ZNodeError Prove(string scheme, ReadOnlyMemory<byte> credentials)
     {
-        ZNodeError error = _coordination.Authenticate(scheme, credentials, out IReadOnlyList<AuthIdentity> proved);
+        ZNodeError error = coordination.Authenticate(scheme, credentials, out IReadOnlyList<AuthIdentity> proved);
         if (!Caller.CanAdd(proved))
         {
             return ZNodeError.AuthFailed;
@@ -143,7 +131,6 @@ internal sealed class RequestDispatcher : IAsyncDisposable
     private void Begin(in RequestTicket ticket, object? note, ZNodeError refusal = ZNodeError.Ok, bool ends = false)
     {
         IsEnding |= ends;
-        _writer.Begin(ticket, note, refusal, ends);
-        _queued?.Begin();
+        writer.Begin(ticket, note, refusal, ends);
     }
 }

@@ -6,11 +6,9 @@ public interface IKerberosAcceptor
     /// <summary>Checks a client's first token. The caller owns the result.</summary>
     /// <param name="token">The token.</param>
     /// <param name="isNegotiated">Whether it may be wrapped in SPNEGO, as it is over HTTP.</param>
+    /// <param name="service">The service whose keys to prefer, for a keytab in which several names share a key; or null.</param>
     /// <exception cref="SaslException">The ticket is refused, or cannot be checked.</exception>
-    Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated);
-
-    /// <summary>Prefers the keys of one service, for a keytab in which several names share a key.</summary>
-    Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated, string? service) => AcceptAsync(token, isNegotiated);
+    Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated, string? service);
 }
 
 /// <summary>An accepted ticket and its session key. Not thread-safe.</summary>

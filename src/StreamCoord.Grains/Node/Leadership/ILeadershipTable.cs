@@ -53,8 +53,7 @@ internal interface ILeadershipTable
     /// version of <see cref="Claim.Eligible"/>. <paramref name="self"/> then becomes the only in-sync replica, and the previous members
     /// become eligible.
     /// </summary>
-    Task<IReadOnlyList<LeadershipRow>> ElectEligibleAsync(IReadOnlyList<Claim> claims, ReplicaId self) =>
-        throw new NotSupportedException("This leadership table does not store eligible replicas.");
+    Task<IReadOnlyList<LeadershipRow>> ElectEligibleAsync(IReadOnlyList<Claim> claims, ReplicaId self);
 
     /// <summary>
     /// Replaces each in-sync set whose row still has the change's epoch and version. Changes are batched, so a failed call may have applied

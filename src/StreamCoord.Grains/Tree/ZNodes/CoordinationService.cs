@@ -31,9 +31,6 @@ internal sealed class CoordinationService(
     public Zxid AppliedZxid => feed.Tree.Applied;
 
     /// <inheritdoc/>
-    public bool SupportsPacedSinks => true;
-
-    /// <inheritdoc/>
     public bool IsServing => lease.IsServing;
 
     public TreeLease Lease => lease;

@@ -49,8 +49,6 @@ internal sealed partial class GssAcceptor(GssFiles files, ClusterIdentity identi
         }
     }
 
-    public Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated) => AcceptAsync(token, isNegotiated, service: null);
-
     public async Task<IKerberosContext> AcceptAsync(byte[] token, bool isNegotiated, string? service)
     {
         try
