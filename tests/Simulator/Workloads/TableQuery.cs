@@ -9,12 +9,14 @@ namespace StreamCoord.Simulator.Workloads;
 
 internal sealed record TableRow(int Partition, long Offset, long Value);
 
+internal sealed record TableSnapshot(TableRow[] Rows, bool IsFresh);
+
 /// <summary>Reads an append table without a schema through a silo's catalog.</summary>
 internal sealed class TableQuery(ITables tables, string topic, string table) : IObjectStore
 {
-    public static async Task<TableRow[]> RunAsync(ITables tables, string topic)
+    public static async Task<TableSnapshot> RunAsync(ITables tables, string topic)
     {
-        string path = (await tables.LoadAsync(topic, isErrors: false, CancellationToken.None))!.MetadataLocation;
+        (string path, _, bool isFresh) = (await tables.LoadAsync(topic, isErrors: false, CancellationToken.None))!;
         (var folder, List<TableRow> rows) = (new TableFolder(new TableQuery(tables, topic, path.Split('/')[^3]), ""), []);
         IcebergTable loaded = await IcebergTable.ReadAsync(folder, TableFile.Parse(path), CancellationToken.None);
         foreach (DataFile file in loaded.DataFiles)
@@ -23,7 +25,7 @@ internal sealed class TableQuery(ITables tables, string topic, string table) : I
                 ParquetInput.Read(await folder.ReadAsync(file.Name, CancellationToken.None), loaded.Metadata.Schema).SelectMany(RowsOf)
             );
         }
-        return [.. rows];
+        return new([.. rows], isFresh);
     }
 
     public async Task GetAsync(string key, long position, Memory<byte> target, CancellationToken stop) =>

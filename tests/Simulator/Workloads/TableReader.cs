@@ -56,7 +56,8 @@ internal sealed class TableReader(Cluster cluster) : Workload(cluster, "table", 
         client.Require(table.Rows + table.BadRecords == records && table.Gaps is [], $"The topic has had {records} records: {table}.");
         TableCheck check = (await client.CallUntilAsync((ITables tables) => tables.VerifyAsync(Name, CancellationToken.None), _ => true))!;
         client.Require(check.Problems is [], string.Join(' ', check.Problems));
-        TableRow[] rows = await client.CallUntilAsync((ITables tables) => TableQuery.RunAsync(tables, Name), _ => true);
+        // A silo that is cut off serves an older commit, and says so.
+        (TableRow[] rows, _) = await client.CallUntilAsync((ITables tables) => TableQuery.RunAsync(tables, Name), each => each.IsFresh);
         IEnumerable<(int, long)> places = ends.SelectMany(
             (end, partition) => Enumerable.Range(0, (int)end).Select(at => (partition, (long)at))
         );
