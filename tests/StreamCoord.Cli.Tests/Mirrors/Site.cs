@@ -61,7 +61,13 @@ internal sealed class Site(StreamCoordServer server) : IAsyncDisposable
             {
                 builder.Append(DateTimeOffset.UtcNow.ToUnixTimeMilliseconds(), value[..1], value);
             }
-            Assert.Null((await Partition(topic).Append(new(builder.Build(), RequiredAcks.All))).Message);
+            var request = new AppendRequest(builder.Build(), RequiredAcks.All);
+            // In a cluster, the leadership returns to a silo that has restarted.
+            AppendReply reply = await Poll.ForAsync(
+                () => Partition(topic).Append(request),
+                each => each.Error != ErrorCode.NotLeaderOrFollower
+            );
+            Assert.Null(reply.Message);
         }
     }
 
