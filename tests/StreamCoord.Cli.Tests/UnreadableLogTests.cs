@@ -43,6 +43,21 @@ public sealed class UnreadableLogTests : IDisposable
         Assert.Contains("incomplete", await site.RefusalOfAsync("groups list"));
     }
 
+    [Fact]
+    public async Task ABackupThatCannotBeRead_IsNeitherDamagedNorMissing()
+    {
+        File.CreateSymbolicLink(_files.Combine("loop"), _files.Combine("loop"));
+
+        ToolResult[] results =
+        [
+            await Tool.RunAsync(["backups", "verify", _files.Combine("loop/backups")]),
+            await Tool.RunAsync(["backups", "verify", _files.Combine("loop/backup.tar")]),
+        ];
+
+        Assert.All(results, result => Assert.Equal(ExitCodes.Refused, result.Code));
+        Assert.All(results, result => Assert.Contains("symbolic links", result.Error, StringComparison.Ordinal));
+    }
+
     // Returns the directory of the partition that has the text.
     private async Task<string> WriteAsync(Func<Site, Task> write, string text)
     {

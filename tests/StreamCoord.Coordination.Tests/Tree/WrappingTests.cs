@@ -51,6 +51,17 @@ public sealed class WrappingTests
     }
 
     [Fact]
+    public void TheEndOfASequence_IsReportedLongBefore()
+    {
+        Import(new() { Path = "/a", ChildrenCreated = 1_499_999_999 });
+        Assert.Empty(_tree.Tree.FindEndingSequences());
+
+        Assert.True(_tree.Write(Sequential).IsOk);
+
+        Assert.Equal([("/a", 647_483_648L)], _tree.Tree.FindEndingSequences());
+    }
+
+    [Fact]
     public void NamedChildren_Continue_AndBringNoNumberBack()
     {
         Import(new() { Path = "/a", ChildrenCreated = -1 });

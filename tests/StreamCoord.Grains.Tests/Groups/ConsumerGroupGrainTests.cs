@@ -142,6 +142,21 @@ public sealed class ConsumerGroupGrainTests : IAsyncDisposable
     }
 
     [Fact]
+    public async Task APauseOfTheSilo_KeepsAMemberOfTheNewProtocolToo()
+    {
+        var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));
+        await StartAsync(time: time);
+        var member = new ConsumerClient(_silo!.Grains, "g", "m", "t");
+        await UntilAsync(time, async () => await member.BeatAsync() == ErrorCode.None);
+
+        time.Advance(TimeSpan.FromSeconds(50));
+        await PassAsync(time, 3_000);
+
+        Assert.Equal(ErrorCode.None, await member.BeatAsync());
+        await UntilEmptyAsync(time, "g");
+    }
+
+    [Fact]
     public async Task Offsets_AreForgotten_AfterTheRetention_WithTheirGroup()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));
