@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
 # Shows that the simulations catch known bugs. Applies each patch in tests/StreamCoord.<Name>.Tests/PlantedBugs to a temporary copy of
 # the working tree, and runs that project's *SimulationTests classes. A patch with a line such as "Schedules: --apps" instead gets ten
-# minutes of the simulator with that option. Fails if a bug is missed.
+# minutes of the simulator with those options. Fails if a bug is missed.
 #
 #   tests/planted-bugs.sh                 all projects that have planted bugs
 #   tests/planted-bugs.sh Quorum          one project
@@ -33,7 +33,7 @@ simulate() {
 }
 
 run_schedules() {
-  DOTNET_PROCESSOR_COUNT=2 timeout 600 dotnet "$output/StreamCoord.Simulator.dll" "$schedules" --seed "$1" --count "$2" >test.log 2>&1
+  DOTNET_PROCESSOR_COUNT=2 timeout 600 dotnet "$output/StreamCoord.Simulator.dll" "${schedules[@]}" --seed "$1" --count "$2" >test.log 2>&1
 }
 
 require_pass() {
@@ -60,15 +60,16 @@ for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
   for patch in "$folder"/*"${2:-}"*.patch; do
     git apply "$patch"
     rebuild "$patch"
-    schedules=$(sed -n 's/^Schedules: //p' "$patch") seed='' status=0
-    if [ -n "$schedules" ]; then
+    read -ra schedules <<<"$(sed -n 's/^Schedules: //p' "$patch")"
+    seed='' status=0
+    if [ "${#schedules[@]}" -gt 0 ]; then
       run_schedules "${STREAMCOORD_FIRST_SEED:-1}" 100000 || status=$?
       seed=$(sed -nE 's/^Seed (-?[0-9]+) fails.*/\1/p' test.log)
     else
       simulate || status=$?
     fi
     if [ -n "$seed" ]; then
-      verdict=caught reason="seed $seed: $(grep -m1 '^Seed' test.log | sed -E 's/.*\. At [0-9.]+ s: //' | cut -c1-110)"
+      verdict=caught reason="seed $seed: $(grep -a -m1 '^Seed' test.log | sed -E 's/.*\. At [0-9.]+ s: //' | cut -c1-110)"
     elif [ "$status" -eq 0 ]; then
       verdict=missed reason='' missed=$((missed + 1))
     elif [ "$status" -eq 124 ] && ! grep -q '\[FAIL\]' test.log; then

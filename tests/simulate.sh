@@ -13,6 +13,7 @@
 #   tests/simulate.sh --echoes             whole silos, whose grain calls arrive again after their responses
 #   tests/simulate.sh --backups            whole silos with incremental backups, each of which is checked
 #   tests/simulate.sh --sizes              whole silos that are added, removed, replaced, drained and restarted
+#   tests/simulate.sh --apps --only Ledger whole silos, with the clients of one class
 set -euo pipefail
 cd "$(dirname "${BASH_SOURCE[0]}")/.."
 

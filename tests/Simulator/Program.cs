@@ -16,6 +16,7 @@ var apps = new Option<bool>("--apps") { Description = "Run whole silos, and prog
 var echoes = new Option<bool>("--echoes") { Description = "Run whole silos, and deliver grain calls again after their responses." };
 var backups = new Option<bool>("--backups") { Description = "Run whole silos with incremental backups, and check every backup." };
 var sizes = new Option<bool>("--sizes") { Description = "Run whole silos, and add, remove, replace, drain and restart them." };
+var only = new Option<string?>("--only") { Description = "With whole silos, run only the client of this class, such as KeyCreator." };
 Option<bool>[] kinds = [keys, brokers, undo, leases, znodes, apps, echoes, backups, sizes];
 var command = new RootCommand("Runs StreamCoord's production code on simulated machines. A seed repeats a schedule exactly.")
 {
@@ -32,12 +33,17 @@ var command = new RootCommand("Runs StreamCoord's production code on simulated m
     echoes,
     backups,
     sizes,
+    only,
 };
 command.Validators.Add(given =>
 {
     if (kinds.Count(given.GetValue) > 1)
     {
         given.AddError("Give only one of --keys, --brokers, --undo, --leases, --znodes, --apps, --echoes, --backups and --sizes.");
+    }
+    if (given.GetValue(only) is not null && !new[] { brokers, apps, echoes }.Any(given.GetValue))
+    {
+        given.AddError("--only needs --brokers, --apps or --echoes.");
     }
 });
 command.SetAction(given =>
@@ -46,7 +52,8 @@ command.SetAction(given =>
         given.GetValue(count) ?? (given.GetValue(seed) is null ? 100 : 1),
         given.GetValue(failures),
         given.GetValue(trace),
-        kinds.FirstOrDefault(given.GetValue)?.Name
+        kinds.FirstOrDefault(given.GetValue)?.Name,
+        given.GetValue(only)
     ).Run()
 );
 return command.Parse(args).Invoke();

@@ -6,7 +6,7 @@ using StreamCoord.Simulator.Workloads;
 namespace StreamCoord.Simulator;
 
 /// <summary>Runs the schedules of consecutive seeds, and prints their results.</summary>
-internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool isTraced, string? kind)
+internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool isTraced, string? kind, string? only)
 {
     private readonly Dictionary<string, long> _activity = [];
     private readonly HashSet<Meter> _meters = [];
@@ -48,11 +48,11 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
             var world = new World(_seed, isTraced ? Console.Out : null);
             ISchedule schedule = kind switch
             {
-                "--brokers" => new BrokerSchedule(world, Focus.Kafka),
+                "--brokers" => new BrokerSchedule(world, Focus.Kafka, only),
                 "--undo" => new BrokerSchedule(world, Focus.Undo),
                 "--znodes" => new BrokerSchedule(world, Focus.ZooKeeper),
-                "--apps" => new BrokerSchedule(world, Focus.Apps),
-                "--echoes" => new BrokerSchedule(world, Focus.Echoes),
+                "--apps" => new BrokerSchedule(world, Focus.Apps, only),
+                "--echoes" => new BrokerSchedule(world, Focus.Echoes, only),
                 "--backups" => new IncrementalSchedule(world),
                 "--sizes" => new SizeSchedule(world),
                 "--leases" => new LeaseSchedule(world),
@@ -91,6 +91,7 @@ internal sealed class Simulation(int firstSeed, int count, int failuresMax, bool
     {
         _failureCount++;
         Console.WriteLine($"Seed {_seed} fails: {failure}");
-        Console.WriteLine($"  To repeat it: tests/simulate.sh --seed {_seed}{(kind is null ? "" : $" {kind}")} --trace");
+        string options = (kind is null ? "" : $" {kind}") + (only is null ? "" : $" --only {only}");
+        Console.WriteLine($"  To repeat it: tests/simulate.sh --seed {_seed}{options} --trace");
     }
 }

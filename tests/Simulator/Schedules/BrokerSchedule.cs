@@ -18,7 +18,7 @@ internal sealed class BrokerSchedule : ISchedule
     private readonly Workload _operator;
     private readonly Workload[] _auditors;
 
-    public BrokerSchedule(World world, Focus focus)
+    public BrokerSchedule(World world, Focus focus, string? onlyClient = null)
     {
         (_world, _focus) = (world, focus);
         Setup setup = Setup.DrawWithBrokers(world);
@@ -27,10 +27,11 @@ internal sealed class BrokerSchedule : ISchedule
             setup with
             {
                 HasZooKeeper = setup.HasZooKeeper || focus is Focus.ZooKeeper or Focus.Apps or Focus.Echoes,
+                HasFewGroups = setup.HasFewGroups && onlyClient is null,
             }
         );
         (_faults, _coordinators, _problems) = (new RandomFaults(Cluster), new CoordinatorCheck(Cluster), new ProblemCheck(Cluster));
-        (_clients, _auditors) = WorkloadMix.Draw(Cluster, focus);
+        (_clients, _auditors) = onlyClient is null ? WorkloadMix.Draw(Cluster, focus) : WorkloadMix.Of(Cluster, focus, onlyClient);
         _operator =
             world.Chance(70) ? new Operator(Cluster)
             : world.Chance(60) ? new Maintainer(Cluster)

@@ -46,11 +46,28 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             || (mayRunBeside && world.Chance(focus == Focus.Echoes && kind != Focus.ZooKeeper ? EchoedPercent : BesidePercent));
     }
 
-    private static Workload[] DrawKafka(Cluster cluster, Focus focus)
+    /// <summary>Returns the clients of one class. They meet a bug that only they can find far sooner than in a random mix.</summary>
+    public static WorkloadMix Of(Cluster cluster, Focus focus, string className)
+    {
+        Workload[] all =
+        [
+            .. ListKafka(cluster, focus).Where(each => each.Percent > 0).Select(each => each.Workload),
+            .. focus == Focus.Kafka ? [] : ListApps(cluster).SelectMany(each => each),
+            new UndoneTopic(cluster),
+        ];
+        Workload[] clients = Array.FindAll(all, each => each.GetType().Name == className);
+        return clients is []
+            ? throw new ArgumentException($"These schedules have no client {className}. Name one of {string.Join(", ", NamesOf(all))}.")
+            : new(clients, []);
+
+        static IEnumerable<string> NamesOf(Workload[] all) => all.Select(each => each.GetType().Name).Distinct();
+    }
+
+    private static (Workload Workload, int Percent)[] ListKafka(Cluster cluster, Focus focus)
     {
         // Kafka's protocol gives a coordinator no way to recognize a late request of these two.
         int unfencedPercent = focus == Focus.Echoes ? 0 : 25;
-        (Workload Workload, int Percent)[] all =
+        return
         [
             (new TransactionalProducer(cluster, "old-flow", raisesEpochs: false), unfencedPercent),
             (new TransactionalProducer(cluster, "new-flow", raisesEpochs: true), 25),
@@ -66,13 +83,18 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             (new TableReader(cluster), cluster.Setup.Feature == FeatureKind.Tier ? 50 : 0),
             (new OrderedWriter(cluster), cluster.Setup.HasBackups ? 70 : 0),
         ];
+    }
+
+    private static Workload[] DrawKafka(Cluster cluster, Focus focus)
+    {
+        (Workload Workload, int Percent)[] all = ListKafka(cluster, focus);
         // All clients have one address, so the others would share the leak's refusals.
         return cluster.Setup.HasFewGroups
             ? [new GroupLeak(cluster, hasEchoes: focus == Focus.Echoes)]
             :
             [
                 .. all.Where(each => cluster.World.Chance(each.Percent))
-                    .DefaultIfEmpty(all[unfencedPercent > 0 ? 0 : 1])
+                    .DefaultIfEmpty(Array.Find(all, each => each.Percent > 0))
                     .Select(each => each.Workload),
             ];
     }
@@ -83,11 +105,11 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             .. Enumerable.Range(1, cluster.World.Pick(0, 2, 3)).Select(number => new LockUser(cluster, $"locker-{number}", histories)),
         ];
 
-    private static Workload[] DrawApps(Cluster cluster, Focus focus)
+    private static Workload[][] ListApps(Cluster cluster)
     {
         var fenced = new FencedWriter.History();
         var leaders = new OwnershipCheck(cluster.World);
-        Workload[][] all =
+        return
         [
             [new Ledger(cluster)],
             [new FencedWriter(cluster, "first-writer", fenced), new FencedWriter(cluster, "second-writer", fenced)],
@@ -103,6 +125,11 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             [new LetterKeeper(cluster)],
             [new Leader(cluster, "first-leader", leaders), new Leader(cluster, "second-leader", leaders)],
         ];
+    }
+
+    private static Workload[] DrawApps(Cluster cluster, Focus focus)
+    {
+        Workload[][] all = ListApps(cluster);
         return
         [
             .. all.Where(each =>
