@@ -35,11 +35,17 @@ internal static class ServiceNodes
                 .OrderBy(group => group.Key)
         )
         {
-            TreeReply made = await reference.RunAsync(new("multi", "service") { Ops = [.. transaction.Select(node => node.Create)] });
+            TreeReply made = await reference.RunAsync(new("multi", "service") { Ops = [.. transaction.SelectMany(WritesOf)] });
             Assert.True(made.IsOk, made.ToString());
         }
         return (session.Session, nodes.Select(node => node.Stat.EphemeralOwner).Distinct().Single(owner => owner != 0));
     }
+
+    // The transaction that creates a znode may also set its data, which raises its version.
+    private static IEnumerable<TreeOperation> WritesOf((TreeOperation Create, TreeStat Stat) node) =>
+        Enumerable
+            .Repeat(new TreeOperation("set", "service") { Path = node.Create.Path, Data = node.Create.Data }, node.Stat.Version)
+            .Prepend(node.Create);
 
     /// <summary>Returns the operations that create the znodes, parents first.</summary>
     private static async Task<List<(TreeOperation Create, TreeStat Stat)>> ReadAsync(ITreeDriver ours, string super)
