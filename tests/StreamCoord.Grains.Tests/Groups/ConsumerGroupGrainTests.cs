@@ -2,6 +2,7 @@ using System.Runtime.CompilerServices;
 using System.Text;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Time.Testing;
+using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Grains.Tests.ZNodes;
 using StreamCoord.Groups;
@@ -145,8 +146,8 @@ public sealed class ConsumerGroupGrainTests : IAsyncDisposable
     public async Task APauseOfTheSilo_KeepsAMemberOfTheNewProtocolToo()
     {
         var time = new FakeTimeProvider(DateTimeOffset.UnixEpoch.AddYears(50));
-        await StartAsync(time: time);
-        var member = new ConsumerClient(_silo!.Grains, "g", "m", "t");
+        _silo = await TreeSilo.StartAsync(new() { Time = time, Silo = silo => silo.AddBrokers().AddGroups(new GroupOptions()) });
+        var member = new ConsumerClient(_silo.Grains, "g", "m", "t");
         await UntilAsync(time, async () => await member.BeatAsync() == ErrorCode.None);
 
         time.Advance(TimeSpan.FromSeconds(50));
