@@ -14,6 +14,11 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
     /// <summary>Long enough for silos that start together to find each other.</summary>
     private static readonly TimeSpan ReportInterval = TimeSpan.FromSeconds(3);
 
+    /// <summary>Longer than a normal startup, which is no problem.</summary>
+    private static readonly TimeSpan UsualStart = TimeSpan.FromSeconds(10);
+
+    private readonly long _began = time.GetTimestamp();
+
     /// <summary>What was logged last, and when. Guarded by a lock on <see cref="_done"/>.</summary>
     private (string? Reason, long At) _logged;
 
@@ -22,8 +27,19 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
     /// <summary>Completes when the base znodes exist; fails if they cannot be created.</summary>
     public Task Done => _done.Task;
 
+    /// <summary>
+    /// Why startup takes long, or null. A silo that is cut off stays a member until enough others suspect it, so there may be none to name.
+    /// </summary>
+    public string? Problem =>
+        Awaited
+        ?? (
+            _done.Task.IsCompleted || time.GetElapsedTime(_began) < UsualStart
+                ? null
+                : "This silo is still starting, and waits for the znode tree. If that lasts, check the other silos and the network."
+        );
+
     /// <summary>A message naming the silos that startup is waiting for, or null if there are none.</summary>
-    public string? Awaited =>
+    private string? Awaited =>
         _done.Task.IsCompleted ? null : TreeQuorum.FindMissing(rows.Find(TreePartition.TopicId, 0), rows.Roles, nodes.Alive);
 
     /// <summary>

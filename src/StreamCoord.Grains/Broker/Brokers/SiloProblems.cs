@@ -46,7 +46,7 @@ internal sealed class SiloProblems(
     public IEnumerable<ClusterProblem> Problems =>
         [
             .. Refusing.OfEach(nodes.Self, [disk.Stall, disk.Failure, disk.Refusal], Status),
-            .. NotReady.OfEach(nodes.Self, checks.Select(check => check.Problem).Append(start.Awaited), Status),
+            .. NotReady.OfEach(nodes.Self, checks.Select(check => check.Problem).Append(start.Problem), Status),
             .. Outage.OfEach("", [quorum?.BlamesDisk == true ? null : outage.Describe()], Status),
             .. Tree.OfEach(nodes.Self, [heartbeats.IsOutage ? NoSequencer : null], Status),
             .. Disk.OfEach(nodes.Self, disk.Warnings, Status),
