@@ -86,6 +86,27 @@ public static class ClientHosting
             ClientSettings.Apply(options, section).Security?.Follow(() => ClientSettings.Apply(new(), section).Security);
         });
 
+    /// <summary>
+    /// Connects the host's own Orleans client to StreamCoord, so that it can call <see cref="Grains.ITopic"/> and the other grains. The
+    /// client then belongs to that cluster alone, and sends it none of the app's <see cref="RequestContext"/> entries.
+    /// </summary>
+    /// <param name="client">The Orleans client.</param>
+    /// <param name="connectionString">Such as <c>silo-1:30000,silo-2:30000</c> or <c>Gateways=silo-1:30000;User=app;Password=x</c>.</param>
+    /// <exception cref="Microsoft.Extensions.Options.OptionsValidationException">The connection string is missing or invalid.</exception>
+    public static IClientBuilder UseStreamCoord(this IClientBuilder client, string? connectionString)
+    {
+        var options = new StreamCoordClientOptions();
+        ClientSettings.Apply(options, "The connection string", ClientSettings.Parse(connectionString));
+        StreamCoordClient.Require(options.Check(), typeof(StreamCoordClientOptions));
+        client.AddOutgoingGrainCallFilter(async call =>
+        {
+            CallContext.RemoveAppEntries();
+            await call.Invoke().ConfigureAwait(false);
+        });
+        ClusterLink.Register(client, options, TimeProvider.System, provider => provider.GetRequiredService<ILoggerFactory>());
+        return client;
+    }
+
     /// <summary>Keeps the host from starting without a client. It may be registered after the method that needs it.</summary>
     internal static void RequireClientAtStart(this IServiceCollection services, string method) =>
         services

@@ -4,7 +4,7 @@ using StreamCoord.Shares;
 namespace StreamCoord.Records;
 
 /// <summary>Copies a record into a dead letter, or back. Stateless.</summary>
-public static class DeadLetterBatch
+internal static class DeadLetterBatch
 {
     /// <summary>Builds a batch of one record, in which the given headers replace those that queues have used.</summary>
     public static RecordData Of(RecordSlice? original, IEnumerable<RecordHeader> headers, long timestampMs)

@@ -46,7 +46,7 @@ public sealed class AccessTests
                     && type.Namespace!.StartsWith("StreamCoord.", StringComparison.Ordinal)
                 ),
         ];
-        Assert.NotEmpty(grains);
+        Assert.Equal(["IPartition", "ITopic", "IZNode", "IZNodeTree"], grains.Select(grain => grain.Name).Order(StringComparer.Ordinal));
 
         Assert.Equal(
             [],

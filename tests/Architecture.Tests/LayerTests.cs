@@ -30,6 +30,7 @@ public sealed partial class LayerTests
         "Features/Logging",
         "Features/ClientMetrics",
         "Features/Balancing",
+        "Features/Apps",
         "Hosting",
     ];
 

@@ -27,8 +27,7 @@ public sealed partial class OperationTests
         );
 
     [Fact]
-    public void TheGateway_AppendsOnlyToProduceAndImport() =>
-        Assert.Equal(["PartitionImport.cs", "PartitionAppender.cs"], FindFiles(Gateway, Append()));
+    public void TheGateway_BuildsAppendsOnlyToImport() => Assert.Equal(["PartitionImport.cs"], FindFiles(Gateway, Append()));
 
     private static IEnumerable<string> FindFiles(string folder, Regex code) =>
         from path in Repository.Files(folder, ".cs")

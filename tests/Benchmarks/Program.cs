@@ -144,6 +144,9 @@ static async Task<int> RunAsync(string[] args)
         case "recipes" when args.Length > 1:
             await RecipeLoad.RunAsync(args[1]);
             return 0;
+        case "grain-calls" when args.Length > 1:
+            await GrainCallLoad.RunAsync(args[1]);
+            return 0;
         case "streams" when args.Length > 1:
             await StreamLoad.RunAsync(args[1]);
             return 0;
@@ -197,6 +200,7 @@ static async Task<int> RunAsync(string[] args)
                 table-changes            the cost of one change of leader in small and large leadership tables
                 compaction SILO          produce latency while 1 GB is compacted
                 undo SILO                the undo of a deleted topic of 10 GB
+                grain-calls SILO         the grain interfaces from a plain Orleans client, beside an empty call
                 objects SILO             typed records against JSON by hand
                 journal SILO             the activation of a grain with a million events
                 client SILO [DIRECTORY]  produce and consume with the client library, outside and inside a silo

@@ -24,6 +24,8 @@ public sealed class AppSimulationTests
         "failed sends",
         "sequential creates",
         "sends without idempotence",
+        "records of grain calls",
+        "events of observers",
         "keys refused for another partition",
         "administered topics",
         "administered groups",

@@ -1,7 +1,6 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Client;
-using StreamCoord.Partitions;
-using StreamCoord.Records;
+using StreamCoord.Grains;
 using StreamCoord.Server;
 using StreamCoord.Testing;
 using StreamCoord.TestSupport;
@@ -58,13 +57,8 @@ public sealed class StressTests(SampleCluster sample)
             .WithTopic("huge", 1, ("max.message.bytes", "101000000"), ("message.timestamp.after.max.ms", $"{long.MaxValue}"))
             .WithZNode("/wide", "")
             .StartAsync(Stop);
-        using var builder = new RecordBatchBuilder();
-        builder.Append(long.MaxValue / 2, (ReadOnlySpan<byte>)[0xff, 0x00], (ReadOnlySpan<byte>)new byte[100_000_000]);
-        using RecordData batch = builder.Build();
-        IPartitionGrain partition = server
-            .Services.GetRequiredService<IGrainFactory>()
-            .GetGrain<IPartitionGrain>($"{new TopicPartition("huge", 0)}");
-        Assert.Null((await partition.Append(new AppendRequest(batch, RequiredAcks.Leader))).Message);
+        ITopic huge = server.Services.GetRequiredService<IGrainFactory>().GetGrain<ITopic>("huge");
+        await huge.Produce(new([0xff, 0x00], new byte[100_000_000]) { TimestampMs = long.MaxValue / 2 }, Stop);
         await using ZNodeSession session = await server.Client.OpenSessionAsync(cancellationToken: Stop);
         foreach (int[] numbers in Enumerable.Range(0, 100_000).Chunk(1_000))
         {

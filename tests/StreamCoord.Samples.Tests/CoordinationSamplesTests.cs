@@ -70,6 +70,15 @@ public sealed class CoordinationSamplesTests(SiloFixture coord)
             await RunAsync("Accounts", "--SiloPort", $"{SampleProcess.FreePort()}")
         );
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task APlainOrleansClient_UsesTheGrainInterfaces()
+    {
+        IEnumerable<string> shown = File.ReadLines(TestSupport.RepositoryFiles.PathOf("src/Samples/GrainCalls/README.md")).TakeLast(5);
+
+        Assert.Equal(shown.Select(line => line.Trim()), await RunAsync("GrainCalls"));
+        Assert.Equal(shown.Select(line => line.Trim()), await RunAsync("GrainCalls"));
+    }
+
     private async Task<string[]> RunAsync(string name, params string[] arguments)
     {
         await using var sample = new SampleProcess(

@@ -24,4 +24,7 @@ public sealed record Origin([property: Id(0)] string User, [property: Id(1)] str
                 : Unknown;
         set => RequestContext.Set(Key, $"{value.Listener} {value.Address} {value.User}");
     }
+
+    /// <summary>Names the client to people who ask who writes a topic.</summary>
+    internal string Writer => $"{User} at {Address} ({Listener})";
 }

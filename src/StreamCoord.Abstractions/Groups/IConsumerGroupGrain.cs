@@ -8,7 +8,7 @@ namespace StreamCoord.Groups;
 /// </summary>
 /// <remarks>All methods may run interleaved with each other, and two calls of one caller need not arrive in order.</remarks>
 [Alias("StreamCoord.IConsumerGroupGrain"), DefaultGrainType(GrainType)]
-public interface IConsumerGroupGrain : IGrainWithStringKey
+internal interface IConsumerGroupGrain : IGrainWithStringKey
 {
     /// <summary>The type of the per-silo grain that routes calls to the coordinator.</summary>
     const string GrainType = "consumer-group";
@@ -85,7 +85,7 @@ public interface IConsumerGroupGrain : IGrainWithStringKey
 
 /// <summary>Lists groups; served by every silo. Key: 0.</summary>
 [Alias("StreamCoord.IGroupCatalogueGrain")]
-public interface IGroupCatalogueGrain : IGrainWithIntegerKey
+internal interface IGroupCatalogueGrain : IGrainWithIntegerKey
 {
     /// <summary>Lists all groups in the cluster with their states. The list is complete unless there is an error.</summary>
     [Alias("List")]

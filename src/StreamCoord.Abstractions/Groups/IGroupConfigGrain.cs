@@ -4,7 +4,7 @@ namespace StreamCoord.Groups;
 
 /// <summary>The configuration of one group, which need not exist. Key: the group id.</summary>
 [Alias("StreamCoord.IGroupConfigGrain")]
-public interface IGroupConfigGrain : IGrainWithStringKey
+internal interface IGroupConfigGrain : IGrainWithStringKey
 {
     /// <summary>Gets the configs set for the group.</summary>
     [Alias("Describe")]

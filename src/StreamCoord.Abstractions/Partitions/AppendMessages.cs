@@ -108,6 +108,24 @@ public sealed record AppendReply(
     [Id(7)]
     public int? InvalidRecordIndex { get; init; }
 
+    /// <summary>
+    /// True if the batches were refused before they reached a log, so that even a producer without idempotence may send them again. The
+    /// same errors can also follow a write.
+    /// </summary>
+    [Id(8)]
+    internal bool IsUntouched { get; init; }
+
+    /// <summary>True if nothing was written, and the same batches would be refused again.</summary>
+    internal bool IsFinal =>
+        !Error.IsRetriable() && Error is not (ErrorCode.None or ErrorCode.CorruptMessage or ErrorCode.UnknownServerError);
+
+    /// <summary>True if a condition cannot be checked yet. Nothing was written, so the append can be repeated.</summary>
+    internal bool IsUndecided =>
+        Error is ErrorCode.OffsetNotAvailable or ErrorCode.ConcurrentTransactions or ErrorCode.UnstableOffsetCommit;
+
+    /// <summary>Creates an error response that is <see cref="IsUntouched"/>.</summary>
+    internal static AppendReply Untouched(ErrorCode error, string message) => Refused(error, message) with { IsUntouched = true };
+
     /// <summary>Creates an error response. Nothing was written.</summary>
     public static AppendReply Refused(ErrorCode error, string message) => new(error, message, Offset.None, Offset.None, -1, Offset.None);
 }

@@ -9,7 +9,7 @@ namespace StreamCoord.Partitions;
 /// </summary>
 /// <remarks>Calls can interleave and arrive out of order. To order two appends, wait for the first reply.</remarks>
 [Alias("StreamCoord.IPartitionGrain"), DefaultGrainType(GrainType)]
-public interface IPartitionGrain : IGrainWithStringKey
+internal interface IPartitionGrain : IGrainWithStringKey
 {
     /// <summary>The type of the per-silo grain that routes calls to the leader.</summary>
     const string GrainType = "partition";

@@ -7,7 +7,7 @@ namespace StreamCoord.Partitions;
 /// <see cref="IPartitionGrain"/>, with the same key and the same kinds of failure.
 /// </summary>
 [Alias("StreamCoord.IPartitionKeysGrain"), DefaultGrainType(IPartitionGrain.GrainType)]
-public interface IPartitionKeysGrain : IGrainWithStringKey
+internal interface IPartitionKeysGrain : IGrainWithStringKey
 {
     /// <summary>
     /// Returns the records of some keys. It sees every write and transaction that was acknowledged before the call, and no record of an

@@ -2,7 +2,7 @@ namespace StreamCoord.Shares;
 
 /// <summary>Lists, puts back and purges a queue's dead letters, on any silo. Key: the group id.</summary>
 [Alias("StreamCoord.IDeadLetterGrain")]
-public interface IDeadLetterGrain : IGrainWithStringKey
+internal interface IDeadLetterGrain : IGrainWithStringKey
 {
     /// <summary>The most letters of one call.</summary>
     const int LettersMax = 100;

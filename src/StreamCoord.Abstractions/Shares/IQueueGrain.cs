@@ -4,7 +4,7 @@ namespace StreamCoord.Shares;
 
 /// <summary>Takes and answers the records of a share group, on any silo. Key: the group id.</summary>
 [Alias("StreamCoord.IQueueGrain")]
-public interface IQueueGrain : IGrainWithStringKey
+internal interface IQueueGrain : IGrainWithStringKey
 {
     /// <summary>
     /// Locks records of any partitions, waiting up to 20 seconds for some. It ends the wait of the member's earlier call.

@@ -7,7 +7,7 @@ namespace StreamCoord.Shares;
 /// The members and the progress of a share group (KIP-932). Key: the group id. Expected errors are returned as <see cref="ErrorCode"/>.
 /// </summary>
 [Alias("StreamCoord.IShareGroupGrain"), DefaultGrainType(GrainType)]
-public interface IShareGroupGrain : IGrainWithStringKey
+internal interface IShareGroupGrain : IGrainWithStringKey
 {
     /// <summary>The type of the per-silo grain that routes calls to the coordinator.</summary>
     const string GrainType = "share-group";

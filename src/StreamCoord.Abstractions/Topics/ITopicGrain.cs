@@ -5,7 +5,7 @@ namespace StreamCoord.Topics;
 /// something returns when the change is durable.
 /// </summary>
 [Alias("StreamCoord.ITopicGrain")]
-public interface ITopicGrain : IGrainWithStringKey
+internal interface ITopicGrain : IGrainWithStringKey
 {
     /// <summary>Creates the topic, or returns <see cref="ErrorCode.TopicAlreadyExists"/>.</summary>
     [Alias("Create")]

@@ -8,7 +8,7 @@ namespace StreamCoord.Transactions;
 /// </summary>
 /// <remarks>All methods may run interleaved with each other, and two calls of one caller need not arrive in order.</remarks>
 [Alias("StreamCoord.ITransactionGrain"), DefaultGrainType(GrainType)]
-public interface ITransactionGrain : IGrainWithStringKey
+internal interface ITransactionGrain : IGrainWithStringKey
 {
     /// <summary>The type of the per-silo grain that routes calls to the coordinator.</summary>
     const string GrainType = "transaction";
@@ -52,7 +52,7 @@ public interface ITransactionGrain : IGrainWithStringKey
 
 /// <summary>Lists transactional ids; served by every silo. Key: 0.</summary>
 [Alias("StreamCoord.ITransactionCatalogueGrain")]
-public interface ITransactionCatalogueGrain : IGrainWithIntegerKey
+internal interface ITransactionCatalogueGrain : IGrainWithIntegerKey
 {
     /// <summary>Describes all transactional ids in the cluster. The list is complete unless there is an error.</summary>
     [Alias("List")]

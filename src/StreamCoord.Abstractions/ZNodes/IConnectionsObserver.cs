@@ -5,7 +5,7 @@ namespace StreamCoord.ZNodes;
 /// by the client.
 /// </summary>
 [Alias("StreamCoord.IConnectionsObserver")]
-public interface IConnectionsObserver : IGrainObserver
+internal interface IConnectionsObserver : IGrainObserver
 {
     /// <summary>
     /// Delivers events for several connections. Their next events and replies wait until this completes. A failure closes them.

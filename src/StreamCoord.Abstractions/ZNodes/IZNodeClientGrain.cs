@@ -5,7 +5,7 @@ namespace StreamCoord.ZNodes;
 /// <see cref="ICoordinationConnection"/>. The connection and its watches end when the observer fails or the client disconnects.
 /// </summary>
 [Alias("StreamCoord.IZNodeClientGrain")]
-public interface IZNodeClientGrain : IGrainWithGuidKey
+internal interface IZNodeClientGrain : IGrainWithGuidKey
 {
     /// <summary>
     /// Opens the connection and sends its events to the observer. The client must hold a reference to the observer, or it is garbage
@@ -92,7 +92,7 @@ public sealed record WatchHistory(
 
 /// <summary>Receives watch events. Implemented by the client.</summary>
 [Alias("StreamCoord.IZNodeObserver")]
-public interface IZNodeObserver : IGrainObserver
+internal interface IZNodeObserver : IGrainObserver
 {
     /// <summary>Delivers events in order. The next call waits until this completes. A failure closes the connection.</summary>
     [Alias("OnEvents")]

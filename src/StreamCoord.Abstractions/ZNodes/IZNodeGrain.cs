@@ -6,7 +6,7 @@ namespace StreamCoord.ZNodes;
 /// </summary>
 /// <remarks>Calls can interleave. The grain has no durable state; it follows the committed log.</remarks>
 [Alias("StreamCoord.IZNodeGrain")]
-public interface IZNodeGrain : IGrainWithStringKey
+internal interface IZNodeGrain : IGrainWithStringKey
 {
     /// <summary>
     /// Reads the znode once the silo has applied <paramref name="minZxid"/>. Pass the newest zxid seen to get monotonic reads across silos.

@@ -6,7 +6,7 @@ namespace StreamCoord.ZNodes;
 /// </summary>
 /// <remarks>Calls can interleave. A completed <see cref="Submit"/> is durable.</remarks>
 [Alias("StreamCoord.IZNodeTreeGrain")]
-public interface IZNodeTreeGrain : IGrainWithStringKey
+internal interface IZNodeTreeGrain : IGrainWithStringKey
 {
     /// <summary>The key of the cluster's tree: the name of its topic.</summary>
     const string TreeName = "__znodes";

@@ -12,9 +12,8 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
     // Serializes commits.
     private readonly SemaphoreSlim _gate = new(1, 1);
 
-    // See CommitOrder. Both are guarded by _gate.
-    private Guid? _sender;
-    private long _lastNumber;
+    // Guarded by _gate.
+    private readonly CommitSender _sender = new(calls.NewId);
 
     // Replaced by the heartbeat loop. Accessed with Volatile.
     private ConsumerGroupMetadata _member = new(groupId);
@@ -105,32 +104,12 @@ internal sealed class GroupOffsets(string groupId, GrainCalls calls, IsolationLe
         }
     }
 
-    private async Task<OffsetsReply> SendAsync(ConsumerGroupMetadata member, IReadOnlyList<OffsetToCommit> offsets, CancellationToken stop)
+    private Task<OffsetsReply> SendAsync(ConsumerGroupMetadata member, IReadOnlyList<OffsetToCommit> offsets, CancellationToken stop)
     {
         var request = new CommitOffsetsRequest(member.GenerationId, member.MemberId, member.InstanceId, -1, offsets);
-        Guid sender = _sender ?? default;
-        if (_sender is null)
-        {
-            OffsetsReply registered = await AskAsync(() => (sender = calls.NewId(), CommitOrder.Registration)).ConfigureAwait(false);
-            if (registered.Error != ChangeTickets.Refusal)
-            {
-                return registered;
-            }
-            _sender = sender;
-        }
-        OffsetsReply reply = await AskAsync(() => (sender, ++_lastNumber)).ConfigureAwait(false);
-        _sender = reply.Error == ChangeTickets.Refusal ? null : sender;
-        return reply;
-
-        Task<OffsetsReply> AskAsync(Func<(Guid Sender, long Number)> next) =>
-            calls.AskAsync(
-                grains =>
-                {
-                    (Guid id, long number) = next();
-                    return CommitOrder.CallAsync(id, number, () => grains.GetGrain<IConsumerGroupGrain>(groupId).CommitOffsets(request));
-                },
-                found => found.Error,
-                stop
-            );
+        return _sender.SendAsync(
+            () => calls.Grains.GetGrain<IConsumerGroupGrain>(groupId).CommitOffsets(request),
+            attempt => calls.AskAsync(_ => attempt(), found => found.Error, stop)
+        );
     }
 }

@@ -1,6 +1,7 @@
 namespace StreamCoord.Client;
 
 /// <summary>A range of a partition's records is corrupt on disk. Seek to <see cref="SkipTo"/> to continue after it.</summary>
+[GenerateSerializer, Alias("StreamCoord.DamagedRecordsException")]
 public sealed class DamagedRecordsException : StreamCoordException
 {
     internal DamagedRecordsException(TopicPartition partition, Offset offset, Offset skipTo, string? message)
@@ -10,8 +11,10 @@ public sealed class DamagedRecordsException : StreamCoordException
         ) => (Partition, SkipTo) = (partition, skipTo);
 
     /// <summary>The partition.</summary>
+    [Id(0)]
     public TopicPartition Partition { get; }
 
     /// <summary>The first offset that can be read again; <see cref="Offset.None"/> when that is not known.</summary>
+    [Id(1)]
     public Offset SkipTo { get; }
 }

@@ -4,6 +4,7 @@ namespace StreamCoord.Client;
 /// The consumer's offset is missing or out of range, and <see cref="ConsumerOptions.OffsetReset"/> does not allow a reset. Seek to a valid
 /// offset, then resume reading.
 /// </summary>
+[GenerateSerializer, Alias("StreamCoord.OffsetGoneException")]
 public sealed class OffsetGoneException : StreamCoordException
 {
     internal OffsetGoneException(TopicPartition partition, Offset offset, Offset logStart)
@@ -16,11 +17,14 @@ public sealed class OffsetGoneException : StreamCoordException
         ) => (Partition, Offset, LogStart) = (partition, offset, logStart);
 
     /// <summary>The partition.</summary>
+    [Id(0)]
     public TopicPartition Partition { get; }
 
     /// <summary>The requested offset; <see cref="StreamCoord.Offset.None"/> if there was no start offset.</summary>
+    [Id(1)]
     public Offset Offset { get; }
 
     /// <summary>The log start offset, or <see cref="StreamCoord.Offset.None"/> if unknown.</summary>
+    [Id(2)]
     public Offset LogStart { get; }
 }

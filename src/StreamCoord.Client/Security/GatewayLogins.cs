@@ -5,6 +5,7 @@ using System.Security.Cryptography;
 using Microsoft.AspNetCore.Connections;
 using Orleans.Connections.Security;
 using StreamCoord.Client.Calls;
+using StreamCoord.Grains;
 using StreamCoord.Logins;
 
 namespace StreamCoord.Client.Security;
@@ -81,6 +82,7 @@ internal sealed class GatewayLogins(ClientSecurityOptions options, TimeProvider 
             catch (Exception failure) when (IsOutdated(caller, failure))
             {
                 // The silo has not executed the call, so any call may be repeated.
+                (context.Request as ISentOnce)?.Sends = new();
             }
             catch (Exception failure) when (failure is not TimeoutException && GrainFailures.IsTransient(failure) && Refusal is { } cause)
             {

@@ -1,6 +1,8 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using Microsoft.Extensions.DependencyInjection.Extensions;
 using StreamCoord.Api.Models;
+using StreamCoord.Records;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -22,7 +24,7 @@ internal static class RecordRoutes
 
     public static void AddRecordRoutes(this IServiceCollection services)
     {
-        services.AddSingleton<PartitionAppenders>();
+        services.TryAddSingleton<PartitionAppenders>();
         services.AddSingleton<RecordPageResource>();
         services.AddSingleton<RecordStreamResource>();
         services.AddSingleton<RecordImportResource>();

@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Configuration;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Grains.Apps;
 using StreamCoord.Grains.Backups;
 using StreamCoord.Grains.Balancing;
 using StreamCoord.Grains.Brokers;
@@ -49,6 +50,7 @@ internal static class BrokerFeatures
         new TransactionsFeature(),
         new BackupsFeature(),
         new UndoFeature(),
+        new AppsFeature(),
     ];
 
     /// <summary>Returns the features' option objects, for a <see cref="BrokerSetup"/>.</summary>

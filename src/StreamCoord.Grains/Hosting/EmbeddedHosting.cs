@@ -27,6 +27,7 @@ internal static class EmbeddedHosting
         services.AddSingleton<IConfigureGrainTypeComponents>(provider => provider.GetRequiredService<NodeGrains>());
         services.AddSingleton<IPlacementStrategyResolver>(provider => provider.GetRequiredService<NodeGrains>());
         services.AddSingleton<IIncomingGrainCallFilter, CallCopies>();
+        GrainNames.Register(services);
         silo.AddGrainService<NodeClaimService>();
         services.AddPlacementDirector<NodePlacement, NodePlacementDirector>();
         EmptyGrainDirectory.AddTo(services);

@@ -9,14 +9,23 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Security;
 
 /// <summary>
-/// The permissions that external apps need to call grains, matching those of the equivalent Kafka requests. Add each new public grain
-/// method here: only silos may call unlisted methods. Pure; thread-safe.
+/// The permissions that external apps need to call grains, matching those of the equivalent Kafka requests. Add each new grain
+/// method for apps here: only silos may call unlisted methods. Pure; thread-safe.
 /// </summary>
 public static class GrainRights
 {
     /// <summary>The table.</summary>
     public static IReadOnlyList<GrainRight> All { get; } =
-    [.. OfPartitions(), .. OfTopics(), .. OfGroups(), .. OfShareGroups(), .. OfDeadLetters(), .. OfTransactions(), .. OfZNodes()];
+    [
+        .. OfPartitions(),
+        .. OfTopics(),
+        .. OfGroups(),
+        .. OfShareGroups(),
+        .. OfDeadLetters(),
+        .. OfTransactions(),
+        .. OfZNodes(),
+        .. AppGrainRights.All,
+    ];
 
     private static readonly FrozenDictionary<(Type Grain, string Method), GrainRight> Rows = All.ToFrozenDictionary(row =>
         (row.Grain, row.Method)

@@ -16,10 +16,6 @@ public sealed record OutsideAccess(OutsideCaller Caller, AclSet Acls, Authorizat
     /// <summary>True if the checks only filter a reply.</summary>
     public bool Filters { get; init; }
 
-    /// <summary>The caller's identity for znode operations.</summary>
-    public ZNodeCaller ZNodeCaller =>
-        new(SessionId.None, [new AuthIdentity("ip", Caller.Host), ZNodePrincipals.IdentityOf(Caller.Principal.Name)]);
-
     /// <summary>Whether the app may perform an operation on a resource.</summary>
     public bool Allows(AclOperation operation, AclResourceType type, string name) =>
         Authorizer.Admits(Acls, Options, Acls.RequesterOf(_principal, Caller.Host), operation, type, name, isAsked: !Filters);

@@ -12,6 +12,16 @@ namespace StreamCoord.Security;
 /// <param name="Arguments">Gets an argument by position.</param>
 public sealed record OutsideCall(OutsideAccess Access, string Key, Func<int, object?> Arguments)
 {
+    // Not in Orleans' request context, which an app can fill as it likes.
+    private static readonly AsyncLocal<OutsideCall?> Running = new();
+
+    /// <summary>The call that the current grain method serves. Null without authorization, and for calls from inside the cluster.</summary>
+    public static OutsideCall? Current
+    {
+        get => Running.Value;
+        set => Running.Value = value;
+    }
+
     /// <summary>The topic named by the grain key, which is a topic or a partition.</summary>
     private string TopicOfKey => TopicPartition.TryParse(Key, out TopicPartition partition) ? partition.Topic : Key;
 

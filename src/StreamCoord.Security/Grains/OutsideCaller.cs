@@ -1,3 +1,5 @@
+using StreamCoord.ZNodes;
+
 namespace StreamCoord.Security;
 
 /// <summary>The identity of an external app, established by the silo that it logged in to. Immutable.</summary>
@@ -8,6 +10,9 @@ public sealed record OutsideCaller(Principal Principal, string Host, bool HasPas
 {
     private const string ByPassword = "p";
     private const string ByCertificate = "c";
+
+    /// <summary>The app's identity for znode operations.</summary>
+    public ZNodeCaller ZNodeCaller => new(SessionId.None, [new AuthIdentity("ip", Host), ZNodePrincipals.IdentityOf(Principal.Name)]);
 
     /// <summary>Parses the output of <see cref="ToString"/>; returns null for invalid text.</summary>
     public static OutsideCaller? TryParse(string text) =>

@@ -19,9 +19,6 @@ internal sealed partial class EmbeddedServer(
     ILogger<EmbeddedServer> logger
 ) : ILifecycleParticipant<ISiloLifecycle>
 {
-    /// <summary>How long the app's startup waits. It is limited, because a node may need silos that start after this one.</summary>
-    private static readonly TimeSpan StartupWait = TimeSpan.FromSeconds(10);
-
     private readonly TaskCompletionSource _stopRequested = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
     /// <inheritdoc/>
@@ -33,7 +30,7 @@ internal sealed partial class EmbeddedServer(
             async limit =>
             {
                 Task.Run(SuperviseAsync, CancellationToken.None).Ignore();
-                await ((Task)status.Ready).WaitAsync(StartupWait, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+                await ((Task)status.Ready).WaitAsync(own.Value.StartupWait, limit).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             },
             async limit =>
             {

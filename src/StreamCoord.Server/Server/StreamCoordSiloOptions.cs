@@ -8,4 +8,7 @@ public sealed class StreamCoordSiloOptions
 
     /// <summary>Adds or replaces StreamCoord's services, which are separate from the app's.</summary>
     public Action<IServiceCollection>? ConfigureServices { get; set; }
+
+    /// <summary>How long the app's startup waits. It is limited, because a node may need silos that start after this one.</summary>
+    internal TimeSpan StartupWait { get; set; } = TimeSpan.FromSeconds(10);
 }

@@ -1,8 +1,6 @@
-using System.Net;
 using System.Text.Json;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
-using Orleans.Configuration;
 using StreamCoord.Client;
 
 namespace StreamCoord.Benchmarks.Client;
@@ -18,13 +16,7 @@ internal static class ClientHost
 
     /// <summary>Starts a host with a plain Orleans client, for direct grain calls.</summary>
     public static Task<IHost> StartOrleansAsync(string dataDirectory) =>
-        StartAsync(dataDirectory, (builder, gateway, clusterId) =>
-            builder.UseOrleansClient(orleans =>
-                orleans
-                    .UseStaticClustering(IPEndPoint.Parse(gateway))
-                    .Configure<ClusterOptions>(cluster => (cluster.ClusterId, cluster.ServiceId) = (clusterId, "streamcoord"))
-            )
-        );
+        StartAsync(dataDirectory, (builder, gateway, _) => builder.UseOrleansClient(orleans => orleans.UseStreamCoord(gateway)));
 
     /// <summary>The host's client.</summary>
     public static StreamCoordClient Client(this IHost host) => host.Services.GetRequiredService<StreamCoordClient>();

@@ -2,6 +2,7 @@ using Microsoft.Extensions.Logging;
 using Orleans.CodeGeneration;
 using Orleans.Serialization.Invocation;
 using StreamCoord.Client;
+using StreamCoord.Grains;
 using StreamCoord.Simulator.GrainRuntime;
 using StreamCoord.ZNodes;
 
@@ -29,12 +30,15 @@ internal sealed class App : IGrainReferenceRuntime
         _lastCall = _world.Random.NextInt64();
         Process.Ended += _ended.SetResult;
         Logging = new LoggerFactory([Process]);
-        Client = new StreamCoordClient(GrainFactory.Create(this), options: null, Logging, Process, server: null, _world.NewGuid);
+        Grains = GrainFactory.Create(this);
+        Client = new StreamCoordClient(Grains, options: null, Logging, Process, server: null, _world.NewGuid);
     }
 
     public SimulatedProcess Process { get; }
 
     public ILoggerFactory Logging { get; }
+
+    public IGrainFactory Grains { get; }
 
     public StreamCoordClient Client { get; }
 
@@ -139,6 +143,14 @@ internal sealed class App : IGrainReferenceRuntime
     // A connection's grain is placed on its gateway, so that silo sends its events.
     private IInvokable Transmit(IInvokable request, BrokerSilo gateway)
     {
+        if (request.GetMethodName() == nameof(IZNode.Watch))
+        {
+            // The reference to an observer cannot be serialized here.
+            var watch = (IInvokable)Activator.CreateInstance(request.GetType())!;
+            watch.SetArgument(0, request.GetArgument(0)!);
+            watch.SetArgument(1, request.GetArgument(1)!);
+            return watch;
+        }
         if (!IsJoin(request))
         {
             return GrainClasses.Transmit(request);

@@ -34,13 +34,16 @@ internal abstract class AppWorkload(Cluster cluster, string name, int pauseMs) :
             await await Task.WhenAny(step(app), app.Ended);
             return app.Process.IsAlive;
         }
-        catch (Exception failure) when (failure is StreamCoordException or ZNodeException or OperationCanceledException)
+        catch (Exception failure) when (IsDocumented(failure))
         {
             Client.LastAttempt = failure.Message;
             World.Trace($"{Name}: {failure.Message}");
             return false;
         }
     }
+
+    protected virtual bool IsDocumented(Exception failure) =>
+        failure is StreamCoordException or ZNodeException or OperationCanceledException;
 
     protected async Task<ZNodeSession> OpenSessionAsync(App app)
     {

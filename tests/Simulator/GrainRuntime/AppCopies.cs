@@ -1,4 +1,5 @@
 using Orleans.Serialization.Invocation;
+using StreamCoord.Grains;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Groups;
 using StreamCoord.TestSupport.Simulation;
@@ -58,6 +59,8 @@ internal sealed class AppCopies(World world)
             is nameof(ITopicGrain.Create)
                 or nameof(ITopicGrain.SetPartitionCount)
                 or nameof(IConsumerGroupGrain.ConsumerHeartbeat)
+                or nameof(ITopic.Produce)
+                or nameof(ITopic.ProduceAll)
         || (request.GetMethodName() == nameof(IPartitionGrain.Append) && request.GetArgument(0) is AppendRequest { TopicId: null })
         || Echoes.IsRegistration(RequestContext.Entries);
 }

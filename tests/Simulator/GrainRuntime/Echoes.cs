@@ -1,6 +1,7 @@
 using System.Reflection;
 using System.Text;
 using Orleans.Serialization.Invocation;
+using StreamCoord.Grains;
 using StreamCoord.Groups;
 using StreamCoord.Shares;
 using StreamCoord.TestSupport.Simulation;
@@ -68,6 +69,7 @@ internal sealed class Echoes(World world)
         call.Request.GetMethod() is MethodInfo method
         && GrainMethods.MayChange(method)
         && method.DeclaringType != typeof(IZNodeClientGrain)
+        && method.DeclaringType!.Namespace != typeof(ITopic).Namespace
         && !method.Name.EndsWith("Marker", StringComparison.Ordinal)
         && !IsRegistration(call.Context)
         && !call.Context.Any(entry => entry.Key == AppCopies.UnfencedKey)

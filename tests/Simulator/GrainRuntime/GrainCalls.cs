@@ -38,6 +38,8 @@ internal sealed class GrainCalls(SimulatedSilo silo) : IGrainReferenceRuntime, I
 
     public IReadOnlyDictionary<ushort, SiloAddress[]> GetCompatibleSilosWithVersions(PlacementTarget target) => throw NotSimulated.Member();
 
+    public object ReferToWatcher(GrainId id) => silo.Cluster.Watchers.ReferFrom(silo, id);
+
     public void Forward(GrainCall call)
     {
         if (call.ForwardCount < ForwardsMax)

@@ -34,7 +34,7 @@ internal static class GrainClasses
 
     private static readonly Dictionary<GrainType, GrainClass> Classes = typeof(NodeKey)
         .Assembly.GetTypes()
-        .Where(type => type.IsSubclassOf(typeof(Grain)))
+        .Where(type => type.IsSubclassOf(typeof(Grain)) && !type.IsAbstract)
         .ToDictionary(type => type.GetCustomAttribute<GrainTypeAttribute>()!.GetGrainType(Generated, type), type => new GrainClass(type));
 
     // By grain interface.

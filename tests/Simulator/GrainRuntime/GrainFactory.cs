@@ -25,6 +25,10 @@ internal class GrainFactory : DispatchProxy
         {
             return app.Register(observer);
         }
+        if (args is [GrainId watcher] && _calls is GrainCalls calls)
+        {
+            return calls.ReferToWatcher(watcher);
+        }
         (Type contract, IdSpan key) = args switch
         {
             [Guid id, null] => (targetMethod!.ReturnType, GrainIdKeyExtensions.CreateGuidKey(id)),

@@ -73,6 +73,8 @@ internal sealed class Cluster
 
     public Echoes Echoes => field ??= new Echoes(World);
 
+    public AppWatchers Watchers { get; } = new();
+
     public Setup Setup { get; }
 
     public Network Network { get; }

@@ -121,6 +121,7 @@ internal sealed record WorkloadMix(Workload[] Clients, Workload[] Auditors)
             [new PrivateTree(cluster)],
             [new UnawaitedSender(cluster)],
             [new OneTimeCaller(cluster)],
+            [new GrainCaller(cluster)],
             [new KeyCreator(cluster)],
             [new LetterKeeper(cluster)],
             [new Leader(cluster, "first-leader", leaders), new Leader(cluster, "second-leader", leaders)],

@@ -26,6 +26,8 @@ public sealed class GrainMethodTests
         ["It names a member and the number of its report."] = "ILedConsumerGroupGrain.Skip",
         ["It names a saved change, which is removed once it is undone."] = "ILedShareGroupGrain.Restore ISavedChangesGrain.Remove",
         ["It repeats what an operator has said about a clock a moment before."] = "INodeClockGrain.Confirm",
+        ["An app sends it once, unless it only reads, or renews or ends a session."] = "ITopic IPartition IZNode IZNodeTree",
+        ["A watcher gets each event at least once."] = "IZNodeWatcher",
         ["It only raises a counter."] = "ITreeCopyGrain.RaiseEpoch",
         ["Only a standalone silo calls it, on itself. A cluster uses ITreeLeaseGrain.Report."] = "IZNodeTreeGrain.Touch",
         ["It acts on the present state, as the silo does by itself."] = "INodeTablesGrain.Commit",

@@ -7,13 +7,6 @@ namespace StreamCoord.Gateway.Http;
 /// <summary>Names the client of a request for the audit, and as the writer of a topic.</summary>
 internal static class HttpOrigins
 {
-    /// <summary>Describes the client of the current request, which must be a change.</summary>
-    public static string DescribeCurrent()
-    {
-        Origin origin = Origin.Current;
-        return $"{origin.User} at {origin.Address} ({origin.Listener})";
-    }
-
     public static Origin Of(HttpContext context) =>
         new(context.Caller()?.Name ?? Origin.Anonymous, HttpAuthentication.AddressOf(context), ListenerOf(context));
 

@@ -1,3 +1,4 @@
+using StreamCoord.Events;
 using StreamCoord.Partitions;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -35,7 +36,7 @@ internal sealed class PartitionImport(int partition, IPartitionGrain leader, Imp
         progress.Send(_linesInFlight);
         _data = batch.Records.Build();
         _inFlight = leader.Append(
-            new AppendRequest(_data, RequiredAcks.All) { Conditions = ConditionHandling.Ignored, Writer = HttpOrigins.DescribeCurrent() }
+            new AppendRequest(_data, RequiredAcks.All) { Conditions = ConditionHandling.Ignored, Writer = Origin.Current.Writer }
         );
     }
 

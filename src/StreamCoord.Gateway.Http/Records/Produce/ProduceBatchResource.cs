@@ -1,6 +1,7 @@
 using System.Text.Json;
 using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Records;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Records;

@@ -18,18 +18,17 @@ internal sealed record ProduceOutcome(GatewayError? Error, ProduceRecord? Record
 
     public static ProduceOutcome Failed(GatewayError error) => new(error, null, -1, Offset.None, -1);
 
-    public static ProduceOutcome Refused(AppendReply reply) =>
-        reply.Conflicts is { Count: > 0 } conflicts
-            ? Conflicted(conflicts)
-            : Failed(GatewayErrors.Of(reply.Error, reply.Message)) with
-            {
-                IsUndecided =
-                    reply.Error is ErrorCode.OffsetNotAvailable or ErrorCode.ConcurrentTransactions or ErrorCode.UnstableOffsetCommit,
-            };
-
-    public static ProduceOutcome Conflicted(IReadOnlyList<AppendConflict> conflicts) =>
-        Failed(GatewayErrors.ConditionFailed(conflicts[0].Message)) with
+    public static ProduceOutcome Of(ProduceRecord record, int partition, AppendReply reply) =>
+        reply switch
         {
-            Conflicts = conflicts,
+            { Error: ErrorCode.None } => new(
+                null,
+                record,
+                partition,
+                reply.BaseOffset,
+                reply.LogAppendTimeMs >= 0 ? reply.LogAppendTimeMs : record.TimestampMs
+            ),
+            { Conflicts: [var first, ..] } => Failed(GatewayErrors.ConditionFailed(first.Message)) with { Conflicts = reply.Conflicts },
+            _ => Failed(GatewayErrors.Of(reply.Error, reply.Message)) with { IsUndecided = reply.IsUndecided },
         };
 }

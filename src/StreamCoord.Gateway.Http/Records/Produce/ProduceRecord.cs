@@ -1,5 +1,4 @@
 using StreamCoord.Gateway.Http.Schemas;
-using StreamCoord.Partitions;
 using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
@@ -20,29 +19,7 @@ internal sealed record ProduceRecord(
     RecordHeader[] Headers,
     string? KeyFormat,
     string? ValueFormat
-)
+) : NewRecord(TimestampMs, Key, Value, Headers)
 {
-    /// <summary>The upper bound of the record's encoded size.</summary>
-    public long SizeBytesMax =>
-        RecordBatchBuilder.RecordSizeBytesMax(Key?.Length ?? 0, Value?.Length ?? 0) + Headers.Sum(HeaderSizeBytesMax);
-
-    // Two lengths of at most five bytes, and a name of at most three bytes a character.
-    private static long HeaderSizeBytesMax(RecordHeader header) => 10 + (3L * header.Name.Length) + (header.Value?.Length ?? 0);
-
     public RecordEncoders Encoders { get; init; }
-
-    /// <summary>True if a topic without a key index must refuse the record, instead of ignoring its condition.</summary>
-    public bool NeedsKeyIndex { get; init; }
-
-    /// <summary>The topic from which its condition's offset was read, or null if that is unknown.</summary>
-    public TopicId? Origin { get; init; }
-
-    public bool HasCondition => Array.Exists(Headers, header => header.Name == AppendCondition.HeaderName);
-
-    public bool HasNextOffsetCondition =>
-        Array.Exists(Headers, header =>
-            header.Name == AppendCondition.HeaderName
-            && AppendCondition.TryParse(header.Value.GetValueOrDefault().Span, out AppendCondition condition)
-            && condition.Kind == ConditionKind.NextOffset
-        );
 }

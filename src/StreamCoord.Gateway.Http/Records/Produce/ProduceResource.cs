@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Options;
 using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Records;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Records;

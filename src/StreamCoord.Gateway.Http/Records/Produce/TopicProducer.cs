@@ -37,13 +37,20 @@ internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders a
         try
         {
             RequireFit(record);
-            return appenders.AppendAsync(new TopicPartition(topic.Name, PartitionOf(record)), new PendingRecord(record, _batchBytesMax));
+            return AppendAsync(record, PartitionOf(record));
         }
         catch (RequestException exception)
         {
             return Task.FromResult(ProduceOutcome.Failed(exception.Error));
         }
     }
+
+    private async Task<ProduceOutcome> AppendAsync(ProduceRecord record, int partition) =>
+        ProduceOutcome.Of(
+            record,
+            partition,
+            await appenders.AppendAsync(new(topic.Name, partition), topic.TopicId, new(record, _batchBytesMax))
+        );
 
     private void RequireFit(ProduceRecord record)
     {

@@ -15,6 +15,9 @@ internal static class BrokerPaths
     /// <summary>The parent of the subscriptions to client metrics.</summary>
     public const string Subscriptions = "/streamcoord/client-metrics";
 
+    /// <summary>The parent of the watchers that apps have registered through the grain interfaces.</summary>
+    public const string Watchers = "/streamcoord/watchers";
+
     /// <summary>The path of a running broker's ephemeral znode.</summary>
     public static string Of(NodeId node) => $"{Ids}/{node}";
 }

@@ -25,6 +25,7 @@ internal sealed partial class MetadataWatch(ICoordination tree, ZNodeOptions opt
         (BrokerPaths.Ids, WatchKinds.PersistentRecursive),
         (BrokerPaths.Controller, WatchKinds.PersistentRecursive),
         (BrokerPaths.Subscriptions, WatchKinds.PersistentRecursive),
+        (BrokerPaths.Watchers, WatchKinds.PersistentRecursive),
         (DelegationStore.Root, WatchKinds.PersistentRecursive),
         .. SecurityPaths.Roots.Select(root => (root.Path, WatchKinds.PersistentRecursive)),
     ];

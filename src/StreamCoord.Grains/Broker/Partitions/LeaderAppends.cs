@@ -36,7 +36,7 @@ internal sealed partial class LeaderAppends(
         }
         if ((replica.Admission.CheckAppend(request.Acks) ?? replica.CheckConfigured()) is var (error, message))
         {
-            return Task.FromResult(AppendReply.Refused(error, message));
+            return Task.FromResult(AppendReply.Untouched(error, message));
         }
         if (TopicName.IsInternal(partition.Topic) && (request.Term is null || CoordinatorTopics.All.Contains(partition.Topic)))
         {

@@ -54,7 +54,8 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
             LeadAsync,
             replica => replica.Log.Stalls.WaitAsync(parts.Appends.AppendAsync(_partition, replica, request), request.Data),
             leader => leader.Append(request.TopicId is null ? request with { TopicId = _topicId } : request),
-            AppendReply.Refused
+            AppendReply.Refused,
+            ifUnsent: AppendReply.Untouched
         );
     }
 
@@ -331,7 +332,8 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         Func<PartitionReplica, Task<T>> action,
         Func<ILedPartitionGrain, Task<T>> passOn,
         Func<ErrorCode, string, T> refuse,
-        Func<ErrorCode, string, T>? ifUnanswered = null
+        Func<ErrorCode, string, T>? ifUnanswered = null,
+        Func<ErrorCode, string, T>? ifUnsent = null
     )
     {
         Access access = await enter();
@@ -341,7 +343,11 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         }
         if (access.Leader is not { } leader || !PassesOn)
         {
-            return refuse(access.Error, access.Message);
+            return (ifUnsent ?? refuse)(access.Error, access.Message);
+        }
+        if (ifUnsent is not null && parts.Nodes.Find(leader) is null)
+        {
+            return ifUnsent(ErrorCode.NotLeaderOrFollower, $"Node {leader}, which leads {_partition}, is offline.");
         }
         try
         {

@@ -1,4 +1,5 @@
 using StreamCoord.Events;
+using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Partitions.Checks;
 using StreamCoord.Grains.Replicas;
 
@@ -10,6 +11,7 @@ namespace StreamCoord.Grains.Partitions;
 /// <param name="Locals">The local leader replicas, by topic name.</param>
 /// <param name="Appends">Appends to the leader replicas.</param>
 /// <param name="Checks">The checks of those appends.</param>
+/// <param name="Nodes">The live nodes.</param>
 /// <param name="Time">The clock.</param>
 /// <param name="Events">The audit, if the silo has one.</param>
 internal sealed record PartitionServices(
@@ -18,6 +20,7 @@ internal sealed record PartitionServices(
     LocalPartitions Locals,
     LeaderAppends Appends,
     AppendChecks Checks,
+    IClusterNodes Nodes,
     TimeProvider Time,
     IEventLog? Events = null
 );

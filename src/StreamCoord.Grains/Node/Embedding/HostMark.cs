@@ -7,15 +7,12 @@ internal sealed class HostMark : IGrainPropertiesProvider
 {
     private const string Key = "streamcoord-host";
 
-    private static readonly GrainType Marked = GrainType.Create("znodetree");
-
-    public static bool IsIn(GrainManifest silo) =>
-        silo.Grains.TryGetValue(Marked, out GrainProperties? grain) && grain.Properties.ContainsKey(Key);
+    public static bool IsIn(GrainManifest silo) => silo.Grains.Values.Any(grain => grain.Properties.ContainsKey(Key));
 
     /// <inheritdoc/>
     public void Populate(Type grainClass, GrainType grainType, Dictionary<string, string> properties)
     {
-        if (grainType == Marked)
+        if (GrainNames.Original(grainClass) == "znodetree")
         {
             properties[Key] = "true";
         }

@@ -33,6 +33,9 @@ internal sealed partial class OutsideCallGuard(
         "Orleans.Runtime.IGrainTimerInvoker",
     ];
 
+    /// <summary>Orleans calls it when an app cancels a call. It names the app's random id, so no app can cancel another's.</summary>
+    private const string Cancellation = "Orleans.Runtime.IGrainCallCancellationExtension";
+
     private readonly RefusalLogThrottle _refusals = new(time);
 
     /// <inheritdoc/>
@@ -74,6 +77,11 @@ internal sealed partial class OutsideCallGuard(
                 ? new UnauthorizedAccessException($"{refusal}. Set StreamCoordClientOptions.Security, or call UseStreamCoordSecurity.")
                 : new OrleansException($"{refusal} since this silo started. It was not executed, so retry it.");
         }
+        if (grain.FullName == Cancellation)
+        {
+            await context.Invoke();
+            return;
+        }
         if (grains.FindRight(grain, method, context.TargetId) is not { } right)
         {
             Tell(access, grain, method);
@@ -111,12 +119,13 @@ internal sealed partial class OutsideCallGuard(
         }
         if (right.NamesCaller)
         {
-            context.Request.SetArgument(0, access.ZNodeCaller);
+            context.Request.SetArgument(0, access.Caller.ZNodeCaller);
         }
         if (right.Identify is { } identify)
         {
             context.Request.SetArgument(0, identify(call));
         }
+        OutsideCall.Current = call;
         await context.Invoke();
         if (right.Show is { } show && context.Response is { Result: { } reply })
         {

@@ -275,5 +275,6 @@ internal static class SiloApplication
         PushConnections.Register(silo, options, certificates);
         silo.FailLostCalls();
         silo.AddZNodes();
+        GrainNames.Register(silo.Services);
     }
 }

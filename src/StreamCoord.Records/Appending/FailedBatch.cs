@@ -1,6 +1,6 @@
 using StreamCoord.Partitions;
 
-namespace StreamCoord.Gateway.Http.Records;
+namespace StreamCoord.Records;
 
 /// <summary>
 /// Finds the records that caused a batch of several callers to fail, so that each record gets the outcome that it would have had alone. A
@@ -9,19 +9,19 @@ namespace StreamCoord.Gateway.Http.Records;
 internal static class FailedBatch
 {
     /// <summary>Completes the records whose outcome is final. Returns the others in order, in batches smaller than this one.</summary>
-    public static List<List<PendingRecord>> Settle(List<PendingRecord> batch, ProduceOutcome failure)
+    public static List<List<PendingRecord>> Settle(List<PendingRecord> batch, AppendReply failure)
     {
         if (batch.Count > 1)
         {
-            if (failure.Conflicts is { } conflicts)
+            if (failure.Conflicts is { Count: > 0 })
             {
-                return SettleConflicts(batch, conflicts);
+                return SettleConflicts(batch, failure);
             }
             if (failure.IsUndecided && batch.Exists(pending => pending.Record.HasCondition))
             {
                 return IsolateConditions(batch);
             }
-            if (failure.Error!.Status < StatusCodes.Status500InternalServerError)
+            if (failure.IsFinal)
             {
                 return [.. batch.Select(pending => new List<PendingRecord> { pending })];
             }
@@ -31,8 +31,9 @@ internal static class FailedBatch
     }
 
     // A conflict is final only if no earlier record that is still to be written can change what its condition compares.
-    private static List<List<PendingRecord>> SettleConflicts(List<PendingRecord> batch, IReadOnlyList<AppendConflict> conflicts)
+    private static List<List<PendingRecord>> SettleConflicts(List<PendingRecord> batch, AppendReply failure)
     {
+        IReadOnlyList<AppendConflict> conflicts = failure.Conflicts!;
         List<PendingRecord> kept = [];
         HashSet<int> keptKeys = [];
         int next = 0;
@@ -46,7 +47,7 @@ internal static class FailedBatch
                 && (kept.Count == 0 || !(keptKeys.Contains(key) || pending.Record.HasNextOffsetCondition))
             )
             {
-                pending.Complete(ProduceOutcome.Conflicted([conflict]));
+                pending.Complete(failure with { Conflicts = [conflict], Message = conflict.Message });
                 continue;
             }
             kept.Add(pending);

@@ -1,6 +1,7 @@
 namespace StreamCoord.Client;
 
 /// <summary>The cluster rejected a request or was unreachable for too long.</summary>
+[GenerateSerializer, Alias("StreamCoord.StreamCoordException")]
 public class StreamCoordException : Exception
 {
     /// <summary>Initializes a new instance.</summary>
@@ -11,11 +12,13 @@ public class StreamCoordException : Exception
         : base($"{message} ({code.WireName()})", cause) => (Code, Detail) = (code, message);
 
     /// <summary>The Kafka error code; <see cref="ErrorCode.RequestTimedOut"/> if no silo responded in time.</summary>
+    [Id(0)]
     public ErrorCode Code { get; }
 
     /// <summary>Whether retrying the same request may succeed.</summary>
     public bool IsRetriable => Code.IsRetriable();
 
     /// <summary>The message without the code.</summary>
+    [Id(1)]
     internal string Detail { get; }
 }

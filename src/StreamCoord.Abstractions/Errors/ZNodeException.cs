@@ -3,6 +3,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Client;
 
 /// <summary>A znode request was rejected, or its outcome is unknown.</summary>
+[GenerateSerializer, Alias("StreamCoord.ZNodeException")]
 public sealed class ZNodeException : Exception
 {
     /// <summary>Initializes a new instance.</summary>
@@ -16,9 +17,11 @@ public sealed class ZNodeException : Exception
     /// The ZooKeeper error code. After <see cref="ZNodeError.ConnectionLoss"/> or <see cref="ZNodeError.OperationTimeout"/>, the outcome of
     /// a write is unknown. After <see cref="ZNodeError.SessionExpired"/>, the session has ended.
     /// </summary>
+    [Id(0)]
     public ZNodeError Error { get; }
 
     /// <summary>For a rejected multi, the result of each operation in order; otherwise empty.</summary>
+    [Id(1)]
     public IReadOnlyList<ZNodeReply> Results { get; init; } = [];
 
     internal static ZNodeException Of(ZNodeReply reply) =>

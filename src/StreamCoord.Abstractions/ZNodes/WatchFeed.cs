@@ -1,7 +1,6 @@
 using System.Threading.Channels;
-using StreamCoord.ZNodes;
 
-namespace StreamCoord.Gateway.Http.ZNodes;
+namespace StreamCoord.ZNodes;
 
 /// <summary>
 /// Buffers a connection's watch events in a bounded queue until the client reads them. Never blocks the connection: on overflow the stream
