@@ -1,7 +1,9 @@
 using System.Buffers;
+using System.Buffers.Binary;
 using System.IO.Pipelines;
 using System.Text;
 using Microsoft.AspNetCore.Connections;
+using StreamCoord.Client.Tests.Clusters;
 
 namespace StreamCoord.Client.Tests.Calls;
 
@@ -14,9 +16,16 @@ internal sealed class BrokenConnection(string marker)
 {
     private readonly byte[] _marker = Encoding.UTF8.GetBytes(marker);
     private readonly TaskCompletionSource _broken = new(TaskCreationOptions.RunContinuationsAsynchronously);
+    private readonly TaskCompletionSource _answered = new(TaskCreationOptions.RunContinuationsAsynchronously);
 
-    /// <summary>Ends the write, which waits until then.</summary>
-    public void Break() => _broken.SetResult();
+    /// <summary>
+    /// Ends the write once the silo has responded on this connection. A gateway keeps a later response for the client's next connection.
+    /// </summary>
+    public async Task BreakAsync()
+    {
+        await _answered.Task.WaitAsync(ConsumerReads.Limit);
+        _broken.SetResult();
+    }
 
     public ConnectionDelegate Wrap(ConnectionDelegate next) =>
         connection =>
@@ -28,13 +37,13 @@ internal sealed class BrokenConnection(string marker)
     private sealed class Writer(IDuplexPipe inner, BrokenConnection owner) : PipeWriter, IDuplexPipe
     {
         private readonly ArrayBufferWriter<byte> _unflushed = new();
-        private volatile bool _isDoomed;
 
-        public PipeReader Input => new Reader(inner.Input, this);
+        // The id of the doomed call, which its response has too. Null while no call is doomed.
+        private volatile byte[]? _doomed;
+
+        public PipeReader Input => new Reader(inner.Input, this, owner);
 
         public PipeWriter Output => this;
-
-        private Task? Breaking => _isDoomed ? owner._broken.Task : null;
 
         public override Memory<byte> GetMemory(int sizeHint = 0) => _unflushed.GetMemory(sizeHint);
 
@@ -44,27 +53,41 @@ internal sealed class BrokenConnection(string marker)
 
         public override async ValueTask<FlushResult> FlushAsync(CancellationToken cancellationToken = default)
         {
-            _isDoomed = !owner._broken.Task.IsCompleted && _unflushed.WrittenSpan.IndexOf(owner._marker) >= 0;
+            int markerAt = owner._broken.Task.IsCompleted ? -1 : _unflushed.WrittenSpan.IndexOf(owner._marker);
+            _doomed = markerAt < 0 ? null : FindId(_unflushed.WrittenSpan, markerAt);
             FlushResult result = await inner.Output.WriteAsync(_unflushed.WrittenMemory, cancellationToken);
             _unflushed.Clear();
-            await (Breaking ?? Task.CompletedTask);
-            return _isDoomed ? new(isCanceled: false, isCompleted: true) : result;
+            await (_doomed is null ? Task.CompletedTask : owner._broken.Task);
+            return _doomed is null ? result : new(isCanceled: false, isCompleted: true);
         }
 
         public override void CancelPendingFlush() => inner.Output.CancelPendingFlush();
 
         public override void Complete(Exception? exception = null) => inner.Output.Complete(exception);
 
-        private sealed class Reader(PipeReader inner, Writer writer) : PipeReader
+        // A message of Orleans has the lengths of its header and its body, four bytes of flags, and then its id.
+        private static byte[] FindId(ReadOnlySpan<byte> messages, int at)
+        {
+            int length = 8 + BinaryPrimitives.ReadInt32LittleEndian(messages) + BinaryPrimitives.ReadInt32LittleEndian(messages[4..]);
+            return at < length ? messages[12..20].ToArray() : FindId(messages[length..], at - length);
+        }
+
+        private sealed class Reader(PipeReader inner, Writer writer, BrokenConnection owner) : PipeReader
         {
             public override async ValueTask<ReadResult> ReadAsync(CancellationToken cancellationToken = default)
             {
                 ReadResult result = await inner.ReadAsync(cancellationToken);
-                if (writer.Breaking is not { } breaking)
+                if (writer._doomed is not { } id)
                 {
                     return result;
                 }
-                await breaking;
+                while (result.Buffer.ToArray().IndexOf(id) < 0 && !result.IsCompleted)
+                {
+                    inner.AdvanceTo(result.Buffer.Start, result.Buffer.End);
+                    result = await inner.ReadAsync(cancellationToken);
+                }
+                owner._answered.TrySetResult();
+                await owner._broken.Task;
                 return new(default, isCanceled: false, isCompleted: true);
             }
 

@@ -3,9 +3,9 @@ using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Hosting;
 using Orleans.Configuration;
 using StreamCoord.Client.Tests.Clusters;
+using StreamCoord.Grains;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
-using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Calls;
@@ -29,8 +29,7 @@ public sealed class ResentCallTests(OutsideFixture outside)
         await using ZNodeSession session = await ClientOf(app).OpenSessionAsync(new() { TimeoutMs = 40_000 }, Stop);
 
         Task creation = session.CreateAsync($"{parent}/{Marker}", mode: CreateMode.PersistentSequential, cancellationToken: Stop);
-        await Poll.UntilAsync(async () => await witness.GetChildrenAsync(parent, cancellationToken: Stop) is [_]);
-        _connection.Break();
+        await _connection.BreakAsync();
         Exception? failure = await Record.ExceptionAsync(() => creation);
 
         Assert.Single(await session.GetChildrenAsync(parent, cancellationToken: Stop));
@@ -46,8 +45,7 @@ public sealed class ResentCallTests(OutsideFixture outside)
         await using Producer producer = ClientOf(app).CreateProducer(new() { IsIdempotent = false });
 
         Task send = producer.ProduceAsync(partition.Topic, OutgoingRecord.Of(null, Marker), Stop).AsTask();
-        await Poll.UntilAsync(async () => await CountAsync(partition) == 1);
-        _connection.Break();
+        await _connection.BreakAsync();
         Exception? failure = await Record.ExceptionAsync(() => send);
 
         Assert.Equal(1, await CountAsync(partition));
@@ -68,12 +66,27 @@ public sealed class ResentCallTests(OutsideFixture outside)
         IPartitionGrain grain = app.Services.GetRequiredService<IGrainFactory>().GetGrain<IPartitionGrain>(partition.ToString());
 
         Task append = grain.Append(new(batch, RequiredAcks.All));
-        await Poll.UntilAsync(async () => await CountAsync(partition) == 1);
-        _connection.Break();
+        await _connection.BreakAsync();
         OrleansException failure = await Assert.ThrowsAsync<OrleansException>(() => append);
 
         Assert.Equal(1, await CountAsync(partition));
         Assert.Contains("arrived twice", failure.Message, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task OneProduceOfAPlainOrleansClient_LeavesTheAppOnce()
+    {
+        var partition = new TopicPartition(await outside.CreateTopicAsync(), 0);
+        using IHost app = await StartAppAsync();
+        ITopic topic = app.Services.GetRequiredService<IGrainFactory>().GetGrain<ITopic>(partition.Topic);
+        var record = new TopicRecord(null, Marker);
+
+        Task produce = topic.Produce(record, Stop);
+        await _connection.BreakAsync();
+        OrleansException failure = await Assert.ThrowsAsync<OrleansException>(() => produce);
+
+        Assert.Contains("It is not sent again", failure.Message, StringComparison.Ordinal);
+        Assert.Equal(1, (await topic.Produce(record, Stop)).Offset);
     }
 
     private async Task<long> CountAsync(TopicPartition partition) =>
