@@ -20,7 +20,7 @@ internal interface IGroupConfigGrain : IGrainWithStringKey
 /// <param name="Message">The error message; null on success.</param>
 /// <param name="Configs">The configs set for the group after the request. All others have their defaults.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.GroupConfigReply")]
-public sealed record GroupConfigReply(
+internal sealed record GroupConfigReply(
     [property: Id(0)] ErrorCode Error,
     [property: Id(1)] string? Message,
     [property: Id(2)] IReadOnlyDictionary<string, string> Configs

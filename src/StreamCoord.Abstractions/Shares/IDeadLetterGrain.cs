@@ -26,7 +26,7 @@ internal interface IDeadLetterGrain : IGrainWithStringKey
 
 /// <summary>The partitions of a dead letter topic, or an error.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.LetterTopicReply")]
-public sealed record LetterTopicReply(
+internal sealed record LetterTopicReply(
     [property: Id(0)] ErrorCode Error,
     [property: Id(1)] string? Message,
     [property: Id(2)] TopicPartition[] Partitions
@@ -42,7 +42,7 @@ public sealed record LetterTopicReply(
 
 /// <summary>How many letters were changed, and why the first of the others were not. After an error, some may be changed.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.LetterChangeReply")]
-public sealed record LetterChangeReply(
+internal sealed record LetterChangeReply(
     [property: Id(0)] ErrorCode Error,
     [property: Id(1)] string? Message,
     [property: Id(2)] long Count,

@@ -4,7 +4,7 @@ namespace StreamCoord.Shares;
 
 /// <summary>A request to lock records for a member. The first batch may exceed BytesMax.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.TakeRequest")]
-public sealed record TakeRequest(
+internal sealed record TakeRequest(
     [property: Id(0)] string MemberId,
     [property: Id(1)] int RecordsMax,
     [property: Id(2)] int BytesMax,

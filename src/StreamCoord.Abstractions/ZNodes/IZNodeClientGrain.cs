@@ -84,7 +84,7 @@ internal interface IZNodeClientGrain : IGrainWithGuidKey
 /// <param name="IsComplete">True when there are no more for now.</param>
 /// <param name="Gone">An error message if the history is no longer retained; otherwise null.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.WatchHistory")]
-public sealed record WatchHistory(
+internal sealed record WatchHistory(
     [property: Id(0)] IReadOnlyList<WatchEvent> Events,
     [property: Id(1)] bool IsComplete,
     [property: Id(2)] string? Gone

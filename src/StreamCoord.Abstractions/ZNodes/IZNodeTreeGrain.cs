@@ -44,7 +44,7 @@ internal interface IZNodeTreeGrain : IGrainWithStringKey
 /// </param>
 /// <param name="Requests">The writes.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.WriteBatch")]
-public sealed record WriteBatch(
+internal sealed record WriteBatch(
     [property: Id(0)] Guid Sender,
     [property: Id(1)] long Number,
     [property: Id(2)] LeaderEpoch Term,
@@ -62,8 +62,8 @@ public sealed record WriteBatch(
 
 /// <summary>The replies to a batch, in request order. Immutable, so it is passed by reference within a silo.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.WriteBatchReply")]
-public sealed record WriteBatchReply([property: Id(0)] IReadOnlyList<ZNodeReply> Replies);
+internal sealed record WriteBatchReply([property: Id(0)] IReadOnlyList<ZNodeReply> Replies);
 
 /// <summary>One write of a batch.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.WriteRequest")]
-public sealed record WriteRequest([property: Id(0)] ZNodeCaller Caller, [property: Id(1)] WriteOperation Operation);
+internal sealed record WriteRequest([property: Id(0)] ZNodeCaller Caller, [property: Id(1)] WriteOperation Operation);

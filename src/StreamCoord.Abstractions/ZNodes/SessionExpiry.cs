@@ -4,4 +4,4 @@ namespace StreamCoord.ZNodes;
 /// <param name="Session">The session.</param>
 /// <param name="ExpiresAt">The expiry time on the sequencer's clock, which excludes time that the sequencer was paused.</param>
 [GenerateSerializer, Immutable, Alias("StreamCoord.SessionExpiry")]
-public sealed record SessionExpiry([property: Id(0)] SessionId Session, [property: Id(1)] DateTimeOffset ExpiresAt);
+internal sealed record SessionExpiry([property: Id(0)] SessionId Session, [property: Id(1)] DateTimeOffset ExpiresAt);

@@ -157,7 +157,7 @@ public sealed class ZNodeCallTests(OutsideFixture outside)
         {
             IReadOnlyList<string> names = await outside.Grains.GetGrain<IZNode>("/streamcoord/watchers").GetChildren();
             IZNode stored = outside.Grains.GetGrain<IZNode>($"/streamcoord/watchers/{names[0]}");
-            Func<Task>[] calls = [() => stored.Get(), () => stored.Set("{}"), () => stored.Delete()];
+            Func<Task>[] calls = [() => stored.Get(), () => stored.Set("{}")];
             ZNodeException[] refusals = await Task.WhenAll(calls.Select(Assert.ThrowsAsync<ZNodeException>));
             return refusals.All(refusal => refusal.Error == ZNodeError.NoAuth);
         });

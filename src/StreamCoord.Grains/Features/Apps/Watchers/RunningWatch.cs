@@ -44,10 +44,12 @@ internal sealed class RunningWatch : IDisposable
 
     public void Dispose() => _stopping.Cancel();
 
+    // Orleans logs each call to a client that has gone, so only the pings look for one.
     private Task DeliverAsync(ZNodeEvent change) =>
-        _app is { HasPassword: true } && _users?.Has(_app.Principal.Name) == false
+        _isAbsent ? throw new TimeoutException("The observer does not answer.")
+        : _app is { HasPassword: true } && _users?.Has(_app.Principal.Name) == false
             ? throw new UnauthorizedAccessException($"The user '{_app.Principal.Name}' was deleted.")
-            : _watcher.OnChange(change);
+        : _watcher.OnChange(change);
 
     private async Task PingAsync(TimeProvider time, CancellationToken stop)
     {

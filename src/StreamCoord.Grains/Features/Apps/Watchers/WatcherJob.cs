@@ -24,10 +24,13 @@ internal sealed class WatcherJob(
     WatcherStore store,
     WatchServices parts,
     ClusterIdentity identity,
+    TreeMetrics metrics,
     ILogger<WatcherJob> logger,
     IEventLog? events = null
 ) : BackgroundJob(new(IntervalMs: 500), parts.Time, logger), IProblemSource
 {
+    private const int ProblemsMax = 10;
+
     private static readonly TimeSpan SaveInterval = TimeSpan.FromSeconds(5);
 
     /// <summary>Longer than a ping takes to show that an observer has gone, which is no problem.</summary>
@@ -59,32 +62,38 @@ internal sealed class WatcherJob(
     private int _isDue;
 
     public IEnumerable<ClusterProblem> Problems =>
-        Failing.OfEach(
-            identity.ClusterId,
-            _running
-                .Select(each =>
-                    each.Value is { IsAbsent: false, Delivery.Failure: { } failure } && Time.GetElapsedTime(failure.Since) > FailurePatience
-                        ? $"A watcher of {each.Value.Stored.Path} keeps failing: {failure.Reason} Mend its app, or have that unwatch."
-                        : null
+        _running
+            .Select(each => (Name: each.Key, Trouble: DescribeFailure(each.Value)))
+            .Concat(_unreadable.Select(each => (Name: each.Key, Trouble: (string?)$"A stored watch cannot be read: {each.Value.Reason}")))
+            .Where(each => each.Trouble is not null)
+            .Take(ProblemsMax)
+            .Select(each =>
+                Failing.Of(
+                    identity.ClusterId,
+                    $"{each.Trouble} Mend its app, or delete the watch if the app no longer needs it.",
+                    $"znodes delete {ProblemKind.Escape(store.AbsolutePathOf(each.Name))}"
                 )
-                .Concat(_unreadable.Select(each => $"The watch {WatcherStore.PathOf(each.Key)} cannot be read: {each.Value.Reason}"))
-                .OfType<string>()
-                .Take(10)
-        );
+            );
 
     protected override bool IsIdle => !_hasWatches;
 
     protected override Task StartAsync()
     {
+        metrics.Meter.CreateObservableGauge(
+            "streamcoord.znodes.stored_watches",
+            () => _running.Count,
+            "{watch}",
+            "Watches of grains and observers that this silo serves."
+        );
+        Task started = base.StartAsync();
         changes.Changed += OnChanged;
-        return base.StartAsync();
+        return started;
     }
 
     protected override async Task StopAsync(CancellationToken limit)
     {
         changes.Changed -= OnChanged;
         await base.StopAsync(limit);
-        _isDue = 1;
         StopAll();
     }
 
@@ -98,9 +107,19 @@ internal sealed class WatcherJob(
         }
         finally
         {
+            // The silo has begun to stop, and this step may have started watches since.
+            if (Interval is null)
+            {
+                StopAll();
+            }
             _turn.Release();
         }
     }
+
+    private string? DescribeFailure(RunningWatch watch) =>
+        watch is { IsAbsent: false, Delivery.Failure: { } failure } && Time.GetElapsedTime(failure.Since) > FailurePatience
+            ? $"A watcher of {watch.Stored.Path} keeps failing: {failure.Reason}"
+            : null;
 
     // A new watch should not wait for the timer. If this step fails, the next round repeats it.
     private void OnChanged(WatchEvent change)
@@ -116,8 +135,7 @@ internal sealed class WatcherJob(
     {
         ZNodeReply folder = await tree.RequestAsync(ZNodeCaller.Service, new ExistsOperation(BrokerPaths.Watchers));
         _hasWatches = folder.Stat?.ChildCount > 0;
-        // The interval is null once the silo stops.
-        bool serves = _hasWatches && Interval is not null && leader.SequencerNode == identity.NodeId;
+        bool serves = _hasWatches && leader.SequencerNode == identity.NodeId;
         if (serves != _isServing)
         {
             StopAll();

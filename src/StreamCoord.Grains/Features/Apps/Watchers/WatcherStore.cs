@@ -22,7 +22,12 @@ internal sealed class WatcherStore(
 
     private static readonly IReadOnlyList<AclEntry> Secret = [new(ZNodePermissions.None, "world", "anyone")];
 
+    // An operator can remove a watch. With authorization, ServiceZNodes says who may.
+    private static readonly IReadOnlyList<AclEntry> Prunable = [new(ZNodePermissions.Read | ZNodePermissions.Delete, "world", "anyone")];
+
     public static string PathOf(string name) => $"{BrokerPaths.Watchers}/{name}";
+
+    public string AbsolutePathOf(string name) => Absolute(PathOf(name));
 
     /// <exception cref="ZNodeException">The watch is refused, or the outcome is unknown.</exception>
     public async Task<ZNodeReply> AddAsync(string path, IZNodeWatcher? watcher, bool isRecursive, CancellationToken cancelled)
@@ -53,7 +58,7 @@ internal sealed class WatcherStore(
             );
         }
         MultiOperation create = new([
-            new CreateOperation(Absolute(BrokerPaths.Watchers), null, AclEntry.ReadOnly, MayExist: true),
+            new CreateOperation(Absolute(BrokerPaths.Watchers), null, Prunable, MayExist: true),
             new CreateOperation(Absolute(own), stored.Write(), Secret, MayExist: true),
         ]);
         return AppZNodes.Require(await znodes.WriteAsync(ZNodeCaller.Service, create, cancelled));
@@ -66,7 +71,7 @@ internal sealed class WatcherStore(
     /// <inheritdoc cref="AddAsync"/>
     public async Task<ZNodeReply> RemoveAsync(string name, CancellationToken cancelled)
     {
-        ZNodeReply reply = await znodes.WriteAsync(ZNodeCaller.Service, new DeleteOperation(Absolute(PathOf(name))), cancelled);
+        ZNodeReply reply = await znodes.WriteAsync(ZNodeCaller.Service, new DeleteOperation(AbsolutePathOf(name)), cancelled);
         return reply.Error == ZNodeError.NoNode ? reply : AppZNodes.Require(reply);
     }
 
