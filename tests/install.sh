@@ -17,6 +17,7 @@ compgen -G '/usr/lib/postgresql/*/bin/initdb' >/dev/null || packages+=(postgresq
 PATH=$PATH:/usr/sbin command -v pgbouncer >/dev/null || packages+=(pgbouncer)
 command -v git >/dev/null || packages+=(git)
 command -v curl >/dev/null || packages+=(curl)
+command -v jq >/dev/null || packages+=(jq)
 command -v python3 >/dev/null || packages+=(python3)
 # Network cuts between silos use namespaces.
 command -v ip >/dev/null || packages+=(iproute2)
@@ -134,4 +135,6 @@ if [[ " $* " == *" --soak "* && ! -d $kerberos ]] && command -v apt-get >/dev/nu
 fi
 readonly serializers=tests/StreamCoord.Schemas.Tests/Clients
 [[ -e $serializers/node_modules/kafkajs ]] || npm ci --silent --ignore-scripts --prefix "$serializers" || exit 1
+readonly typed=tests/StreamCoord.Silo.Tests/Http/Clients
+[[ " $* " != *" --soak "* || -e $typed/node_modules/typescript ]] || npm ci --silent --ignore-scripts --prefix "$typed" || exit 1
 [[ -e $kafkajs/node_modules/kafkajs ]] || npm ci --silent --prefix "$kafkajs"

@@ -43,18 +43,22 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
         where T : class => (await FindAsync(path, stop))?.Deserialize(ApiJson.Of<T>());
 
     /// <summary>Sends a request whose response is one of the models.</summary>
-    public async Task<T> SendAsync<T>(HttpMethod method, string path, HttpContent? body, CancellationToken stop)
+    public Task<T> SendAsync<T>(HttpMethod method, string path, HttpContent? body, CancellationToken stop) =>
+        SendAsync<T>(new HttpRequestMessage(method, path) { Content = body }, stop);
+
+    /// <summary>Sends a request whose response is one of the models.</summary>
+    public async Task<T> SendAsync<T>(HttpRequestMessage request, CancellationToken stop)
     {
-        using HttpResponseMessage response = await OpenAsync(new HttpRequestMessage(method, path) { Content = body }, stop);
+        using HttpResponseMessage response = await OpenAsync(request, stop);
         return (await response.Content.ReadFromJsonAsync(ApiJson.Of<T>(), stop))!;
     }
 
     /// <summary>Escapes a name for use in a URL.</summary>
     public static string Escape(string name) => Uri.EscapeDataString(name);
 
-    /// <summary>Creates a JSON request body.</summary>
-    public static HttpContent Json(JsonNode body, string mediaType = "application/json") =>
-        new StringContent(body.ToJsonString(), Encoding.UTF8, mediaType);
+    /// <summary>Creates a request body from one of the models.</summary>
+    public static HttpContent Json<T>(T model, string mediaType = "application/json") =>
+        new StringContent(JsonSerializer.Serialize(model, ApiJson.Of<T>()), Encoding.UTF8, mediaType);
 
     /// <summary>Returns the cluster's base path in the v3 API.</summary>
     public async Task<string> ClusterPathAsync(CancellationToken stop) => (await FindClusterAsync(stop)).Root.ToString();

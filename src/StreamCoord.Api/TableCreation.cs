@@ -12,34 +12,25 @@ internal static class TableCreation
     public static async Task ApplyAsync(ApiClient api, string topic, TableProposal proposal, string? partitioning, CancellationToken stop)
     {
         ApiRoute alter = (await api.FindClusterAsync(stop)).AlterTopicConfigs(topic);
-        JsonObject changes = ChangesOf(proposal, partitioning);
+        AlterConfigsBody changes = ChangesOf(proposal, partitioning);
         if (proposal.Schema is { } schema)
         {
             // The schema must be there before the first row, but must not be left over if the table is refused.
-            JsonNode check = changes.DeepClone();
-            check["validate_only"] = true;
-            await api.SendAsync(alter, ApiClient.Json(check), stop);
+            await api.SendAsync(alter, ApiClient.Json(changes with { ValidateOnly = true }), stop);
             await RegisterAsync(api, proposal, schema, stop);
         }
         await api.SendAsync(alter, ApiClient.Json(changes), stop);
     }
 
-    public static JsonObject ChangesOf(TableProposal proposal, string? partitioning)
+    public static AlterConfigsBody ChangesOf(TableProposal proposal, string? partitioning)
     {
-        (string Name, string? Value)[] configs =
+        ConfigOperationBody[] configs =
         [
-            (Mode, proposal.Mode),
-            ($"{Mode}.decode", "true"),
-            ($"{Mode}.partitioning", partitioning),
+            new(Mode, proposal.Mode),
+            new($"{Mode}.decode", "true"),
+            new($"{Mode}.partitioning", partitioning),
         ];
-        return new()
-        {
-            ["data"] = new JsonArray([
-                .. configs
-                    .Where(each => each.Value is not null)
-                    .Select(each => new JsonObject { ["name"] = each.Name, ["value"] = each.Value }),
-            ]),
-        };
+        return new(Array.FindAll(configs, each => each.Value is not null));
     }
 
     private static async Task RegisterAsync(ApiClient api, TableProposal proposal, string schema, CancellationToken stop)

@@ -10,7 +10,7 @@ public static class ZNodeCalls
 
     /// <summary>Lists the names of a znode's children.</summary>
     public static async Task<IReadOnlyList<string>> ListChildrenAsync(this ApiClient api, string path, CancellationToken stop) =>
-        NamesOf(await api.SendAsync(ZNodeApi.ChildNames(path), stop));
+        (await api.SendAsync(ZNodeApi.ChildNames(path), stop)).Children;
 
     /// <summary>Lists a path and all below it, parents first. Leaves out descendants that are deleted meanwhile.</summary>
     public static async Task<IReadOnlyList<string>> ListSubtreeAsync(this ApiClient api, string path, CancellationToken stop)
@@ -51,7 +51,5 @@ public static class ZNodeCalls
 
     /// <summary>Lists the names of a znode's children, or returns null if it does not exist.</summary>
     internal static async Task<IReadOnlyList<string>?> FindChildrenAsync(this ApiClient api, string path, CancellationToken stop) =>
-        await api.FindAsync(ZNodeApi.ChildNames(path), stop) is { } reply ? NamesOf(reply) : null;
-
-    private static string[] NamesOf(JsonNode reply) => [.. reply["children"]!.AsArray().GetValues<string>()];
+        (await api.FindAsync(ZNodeApi.ChildNames(path), stop))?.Children;
 }

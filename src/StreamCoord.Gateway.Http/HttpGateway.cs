@@ -29,8 +29,8 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Gateway.Http;
 
 /// <summary>
-/// StreamCoord's HTTP API: record reads, streams, imports and the znode tree under /v1, topics and produce compatible with the Confluent
-/// REST Proxy v3, and the OpenAPI document at /openapi/v1.json.
+/// StreamCoord's HTTP API: its own routes under /v1, those of the Confluent REST Proxy and schema registry, Iceberg's catalog, and
+/// the OpenAPI document at /openapi/v1.json.
 /// </summary>
 public static class HttpGateway
 {
@@ -49,6 +49,7 @@ public static class HttpGateway
         services.TryAddSingleton(_ => new RequestMemory(RequestMemory.DefaultBytesMax, RequestMemory.DefaultPatience));
         services.AddSingleton<BodyMemory>();
         services.AddBodyDecompression();
+        services.AddCors();
         services.AddSingleton<ErrorMiddleware>();
         services.AddSingleton<HttpAuthentication>();
         services.AddSingleton<LoginTickets>();
@@ -72,21 +73,13 @@ public static class HttpGateway
         services.AddExplanationRoutes();
         // Most generators of clients cannot read OpenAPI 3.2, which is the default.
         services.Configure<OpenApiOptions>("v1", options => options.OpenApiVersion = OpenApiSpecVersion.OpenApi3_1);
-        return services.AddOpenApi("v1", options => options
-                .AddDocumentTransformer(
-                    (document, _, _) =>
-                    {
-                        ApiDescriber.DescribeDocument(document);
-                        return Task.CompletedTask;
-                    }
-                )
-                .AddOperationTransformer(
-                    (operation, context, _) =>
-                    {
-                        ApiDescriber.DescribeOperation(operation, context);
-                        return Task.CompletedTask;
-                    }
-                ));
+        return services.AddOpenApi("v1", options => options.AddDocumentTransformer(
+                (document, context, _) =>
+                {
+                    ApiDescriber.Describe(document, context.DescriptionGroups);
+                    return Task.CompletedTask;
+                }
+            ));
     }
 
     /// <summary>
@@ -107,6 +100,17 @@ public static class HttpGateway
                 return next(context);
             }
         );
+        if (sources.Origins is [_, ..] origins)
+        {
+            // Without credentials, so that a page logs in by itself and cannot use the console's cookie.
+            app.UseCors(cors =>
+                cors.WithOrigins(origins)
+                    .AllowAnyMethod()
+                    .AllowAnyHeader()
+                    .WithExposedHeaders("*")
+                    .SetPreflightMaxAge(TimeSpan.FromMinutes(10))
+            );
+        }
         app.UseRequestDecompression();
         LiveResource live = app.Services.GetRequiredService<LiveResource>();
         app.Use(next => live.Pipeline = context => errors.InvokeAsync(context, async admitted =>
@@ -149,7 +153,7 @@ public static class HttpGateway
         return app;
     }
 
-    // Producers and v2 consumers are left out: their requests are so frequent that no snapshot would be shared.
+    // Producers and consumers are left out: their requests are so frequent that no snapshot would be shared.
     private static void InvalidateFiguresAfterChange(HttpContext context)
     {
         HttpRequest request = context.Request;
@@ -157,6 +161,7 @@ public static class HttpGateway
             !HttpMethods.IsGet(request.Method)
             && RecordTransfer.Of(context.GetEndpoint()) is null
             && !ApiVersions.IsV2(request.Path)
+            && !request.RouteValues.ContainsKey("instance")
             && request.RouteValues.Keys.Any(name => name is "topic" or "group" or "broker")
             && context.RequestServices.GetService<IClusterFigures>() is { } figures
         )

@@ -98,6 +98,10 @@ public sealed class HttpGatewayOptions
     /// </value>
     public string? AllowedHosts { get; set; }
 
+    /// <summary><c>Http:AllowedOrigins</c>: the sites whose pages may call the API, separated by semicolons.</summary>
+    /// <value>None by default. An origin is a scheme, a host and a port, such as <c>https://shop.example.com</c>.</value>
+    public string? AllowedOrigins { get; set; }
+
     /// <summary>Refuses anonymous requests below /v1, also for znodes whose ACLs are open.</summary>
     [Option("Http:RequiresLogin")]
     public bool RequiresLogin { get; set; }

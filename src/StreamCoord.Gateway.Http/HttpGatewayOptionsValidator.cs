@@ -8,7 +8,13 @@ public sealed class HttpGatewayOptionsValidator : IValidateOptions<HttpGatewayOp
 {
     /// <inheritdoc/>
     public ValidateOptionsResult Validate(string? name, HttpGatewayOptions options) =>
-        DeclaredOption.CheckRanges(options, separator: ':').ToArray() is [_, ..] failures
+        DeclaredOption.CheckRanges(options, separator: ':').Concat(CheckOrigins(options)).ToArray() is [_, ..] failures
             ? ValidateOptionsResult.Fail(failures)
             : ValidateOptionsResult.Success;
+
+    private static IEnumerable<string> CheckOrigins(HttpGatewayOptions options) =>
+        from origin in RequestSource.Split(options.AllowedOrigins)
+        where RequestSource.OriginOf(origin) is null
+        select $"{HttpGatewayOptions.Section}:{nameof(options.AllowedOrigins)} has '{origin}'. "
+            + "Give each origin without a path or a wildcard, as in https://shop.example.com;http://localhost:5173.";
 }

@@ -196,7 +196,7 @@ public sealed class AccessTests : IAsyncLifetime
 
         Assert.All(own, endpoint =>
             Assert.True(
-                endpoint.RoutePattern.RawText == "/v1/tx"
+                endpoint.RoutePattern.RawText is "/v1/tx" or "/v1/locks/{**path}"
                     || endpoint.RoutePattern.RawText!.StartsWith("/v1/znodes", StringComparison.Ordinal)
                     || endpoint.RoutePattern.RawText.StartsWith("/v1/sessions", StringComparison.Ordinal)
                     || endpoint.Metadata.GetMetadata<CallerNeeded>() is not null

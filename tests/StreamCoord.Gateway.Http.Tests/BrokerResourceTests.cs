@@ -109,9 +109,8 @@ public sealed class BrokerResourceTests
     public async Task Options_unknown_configurations_and_wrong_values_are_refused(string method, string path, int status, int errorCode)
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
-        (
-            await host.JsonAsync(new HttpMethod(method), Cluster + path, """{"value":"many","data":[{"name":"no.such","value":"1"}]}""")
-        ).Confluent(status, errorCode);
+        string body = method == "PUT" ? """{"value":"many"}""" : """{"data":[{"name":"no.such","value":"1"}]}""";
+        (await host.JsonAsync(new HttpMethod(method), Cluster + path, body)).Confluent(status, errorCode);
     }
 
     [Fact]

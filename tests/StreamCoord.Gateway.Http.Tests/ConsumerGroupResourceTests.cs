@@ -197,9 +197,9 @@ public sealed class ConsumerGroupResourceTests : IAsyncLifetime
     }
 
     [Theory]
-    [InlineData("{}", 400)]
+    [InlineData("{}", 422)]
     [InlineData("""{"offsets":[]}""", 400)]
-    [InlineData("""{"offsets":[{"topic":"t","partition":0}]}""", 400)]
+    [InlineData("""{"offsets":[{"topic":"t","partition":0}]}""", 422)]
     [InlineData("""{"offsets":[{"topic":"t","partition":0,"offset":-1}]}""", 400)]
     [InlineData("""{"offsets":[{"topic":"t","partition":-1,"offset":0}]}""", 400)]
     [InlineData("""{"offsets":[{"topic":"t","partition":0,"offset":2}]}""", 204)]

@@ -19,11 +19,36 @@ public sealed class HttpDocumentTests
         "42201 no key schema, 42202 no value schema, 42203 invalid base64 or JSON, "
         + "42204 invalid consumer configuration or format, 42205 invalid schema, 42206 invalid body, 42207 schema not found or refused";
 
+    private static readonly string[] Everyday =
+    [
+        "POST /v1/topics",
+        "POST /v1/topics/{topic}/records",
+        "POST /v1/topics/{topic}/records:batch",
+        "PUT /v1/topics/{topic}/keys/{key}",
+        "PUT /v1/groups/{group}/consumers/{instance}",
+        "POST /v1/groups/{group}/consumers/{instance}/poll",
+        "POST /v1/groups/{group}/consumers/{instance}/commit",
+        "POST /v1/znodes/{path}",
+        "GET /v1/znodes/{path}",
+        "PUT /v1/znodes/{path}",
+        "POST /v1/sessions",
+        "PUT /v1/sessions/{session}",
+        "POST /v1/locks/{path}",
+        "DELETE /v1/locks/{path}",
+    ];
+
     [Fact]
     public async Task TheDocument_SaysWhatTheRoutesSay()
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
-        JsonElement paths = (await host.GetAsync("/openapi/v1.json")).Json.GetProperty("paths");
+        JsonElement document = (await host.GetAsync("/openapi/v1.json")).Json;
+        JsonElement schemas = document.GetProperty("components").GetProperty("schemas");
+        Operation[] operations =
+        [
+            .. from path in document.GetProperty("paths").EnumerateObject()
+            from method in path.Value.EnumerateObject()
+            select new Operation(method.Name.ToUpperInvariant(), path.Name, method.Value, schemas),
+        ];
         var page = new StringBuilder();
         page.Append(
             CultureInfo.InvariantCulture,
@@ -34,8 +59,19 @@ public sealed class HttpDocumentTests
 
             Paths under `/v1` are StreamCoord's own and return errors as RFC 9457 problem details with a stable `code`. `/v3` and
             the root paths (v2) follow the Confluent REST Proxy, including its errors. Request bodies may use
-            `Content-Encoding: gzip` or `deflate`. See also `/openapi/v1.json`, the [examples](../getting-started.md), and
+            `Content-Encoding: gzip` or `deflate`. `/openapi/v1.json` has the schema of every request and response. See also
             [health and metrics](../operating/monitoring.md).
+
+            An unknown member or query parameter is refused with 400 before anything is changed, and so is a body that the route
+            does not take. Only the schema registry and Iceberg's catalog ignore them, as their originals do.
+
+            ## Everyday routes
+
+            [An app over HTTP](../http.md) shows them in use.
+
+            | Route | Description |
+            |---|---|
+            {{{EverydayRows(operations)}}}
 
             ## Lists during a failover
 
@@ -111,7 +147,7 @@ public sealed class HttpDocumentTests
             | 503 with `Retry-After` | Nothing was written. For 5 s, the index was not ready, or the key was in an open transaction |
             | 5xx without it | The record may have been written. Read the key before you repeat the request |
 
-            The v3 produce routes pass on a record's `streamcoord.if` header. A conflict has the `error_code` 412, and fails only
+            The produce routes pass on a record's `streamcoord.if` header. A conflict has the code 412, and fails only
             that record. `records:import` and `records:copy` store the header without checking it.
 
             A search, export or copy with `key` uses the index to skip other records, and finds what a scan finds. It scans while
@@ -128,6 +164,8 @@ public sealed class HttpDocumentTests
             - It shares groups with Kafka clients, using the classic protocol and the `range` assignor. It does not support KIP-848;
               an incompatible group returns 40903.
             - It reads only committed records, and ignores `fetch.min.bytes`.
+            - In v2 and v3, a JSON key or value gets the bytes that Confluent's proxy stores: `1.50` becomes `1.5`. Only a number
+              that a double cannot hold keeps its digits.
             - With `auto.commit.enable` (the default), returned records are committed at the next read, rebalance or close. A manual
               commit names the last processed offset; the group stores the next.
 
@@ -161,19 +199,10 @@ public sealed class HttpDocumentTests
             ## Routes
 
             `…` abbreviates `/v3/clusters/{cluster}`. Unless noted, bodies are JSON and success is 200 with the resource. Parameters
-            are in the query unless marked as headers.
+            are in the query unless marked as headers. A body lists its members, with the required ones in bold.
 
             """
         );
-        Operation[] operations =
-        [
-            .. paths
-                .EnumerateObject()
-                .SelectMany(
-                    path => path.Value.EnumerateObject(),
-                    (path, method) => new Operation(method.Name.ToUpperInvariant(), path.Name, method.Value)
-                ),
-        ];
         // The introduction states the most common response, so the tables omit it.
         string usualResponse = operations.SelectMany(Responses).CountBy(response => response).MaxBy(count => count.Value).Key;
         foreach (IGrouping<string, Operation> section in operations.GroupBy(operation => operation.Json.GetProperty("tags")[0].ToString()))
@@ -182,6 +211,35 @@ public sealed class HttpDocumentTests
         }
         Assert.Null(GeneratedDocument.Compare("docs/protocol/http.md", page.ToString()));
     }
+
+    private static string EverydayRows(Operation[] operations) =>
+        string.Join(
+            '\n',
+            from route in Everyday
+            join operation in operations on $"`{route}`" equals RouteOf(operation)
+            let section = operation.Json.GetProperty("tags")[0].ToString().ToLowerInvariant()
+            select $"| `{route}` | [{operation.Json.GetProperty("summary")}](#{section}) |"
+        );
+
+    /// <summary>Lists the members of a schema and of the objects in it. Required ones are bold.</summary>
+    private static string MembersOf(JsonElement schema, JsonElement schemas) =>
+        schema.TryGetProperty("$ref", out JsonElement link) ? MembersOf(schemas.GetProperty(link.ToString().Split('/')[^1]), schemas)
+        : schema.TryGetProperty("oneOf", out JsonElement orNull) ? MembersOf(orNull[1], schemas)
+        : schema.TryGetProperty("items", out JsonElement item) ? $"[{MembersOf(item, schemas)}]"
+        : schema.TryGetProperty("properties", out JsonElement members)
+            ? "{"
+                + string.Join(
+                    ", ",
+                    members.EnumerateObject().Select(member => $"{NameOf(member, schema)} {MembersOf(member.Value, schemas)}".TrimEnd())
+                )
+                + "}"
+        : schema.TryGetProperty("additionalProperties", out _) ? "{…}"
+        : "";
+
+    private static string NameOf(JsonProperty member, JsonElement schema) =>
+        schema.TryGetProperty("required", out JsonElement required) && required.EnumerateArray().Any(name => name.ValueEquals(member.Name))
+            ? $"**{member.Name}**"
+            : member.Name;
 
     private static string ErrorTable()
     {
@@ -233,7 +291,12 @@ public sealed class HttpDocumentTests
         {
             string types = string.Join(", ", body.GetProperty("content").EnumerateObject().Select(type => $"`{type.Name}`"));
             string label = types == "`application/json`" ? "Body" : $"Body ({types})";
-            lines.Add($"{label}: {body.GetProperty("description")}");
+            string members = MembersOf(
+                body.GetProperty("content").EnumerateObject().First().Value.GetProperty("schema"),
+                operation.Schemas
+            );
+            string remark = body.TryGetProperty("description", out JsonElement description) ? $" {description}" : "";
+            lines.Add($"{label}:{(members is "" ? "" : $" {members[1..^1]}.")}{remark}");
         }
         lines.AddRange(Responses(operation).Where(response => response != usualResponse));
         return string.Join("<br>", lines);
@@ -259,7 +322,7 @@ public sealed class HttpDocumentTests
             .Where(response => response.Name.StartsWith('2'))
             .Select(response => $"{response.Name}: {response.Value.GetProperty("description")}");
 
-    private sealed record Operation(string Method, string Path, JsonElement Json);
+    private sealed record Operation(string Method, string Path, JsonElement Json, JsonElement Schemas);
 
     private sealed record Parameter(string Name, string Description);
 }

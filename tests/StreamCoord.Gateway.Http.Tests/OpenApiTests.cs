@@ -19,7 +19,7 @@ public sealed class OpenApiTests
         ];
 
         Assert.StartsWith("3.1.", answer.Json.GetProperty("openapi").GetString(), StringComparison.Ordinal);
-        Assert.Equal(260, operations.Count);
+        Assert.Equal(269, operations.Count);
         Assert.Contains("get /v1/topics/{topic}/records:stream", operations.Select(o => o.Path));
         Assert.Contains("post /v3/clusters/{cluster}/topics/{topic}/records:batch", operations.Select(o => o.Path));
         Assert.Contains("get /consumers/{group}/instances/{instance}/records", operations.Select(o => o.Path));
@@ -44,5 +44,22 @@ public sealed class OpenApiTests
                 parameter.GetProperty("name").GetString() == "path"
             )
         );
+    }
+
+    [Fact]
+    public async Task Every_JSON_body_has_a_model()
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync();
+
+        IEnumerable<string?> untyped =
+            from endpoint in host.Endpoints
+            where
+                endpoint.Metadata.GetMetadata<ApiBody>() is { Model: null, ContentTypes: var types } && types.Any(IsJson)
+                || endpoint.Metadata.GetMetadata<ApiAnswer>() is { Model: null, ContentType: { } type } && IsJson(type)
+            select endpoint.DisplayName;
+
+        Assert.Empty(untyped);
+
+        static bool IsJson(string type) => type is "application/json" || type.EndsWith("+json", StringComparison.Ordinal);
     }
 }

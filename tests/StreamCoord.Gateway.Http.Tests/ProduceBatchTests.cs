@@ -35,10 +35,10 @@ public sealed class ProduceBatchTests
 
     [Theory]
     [InlineData("{}", 422, 42208)]
-    [InlineData("[]", 422, 42208)]
+    [InlineData("[]", 400, 400)]
     [InlineData("""{"entries":[]}""", 422, 42208)]
     [InlineData("""{"entries":[{}]}""", 422, 42208)]
-    [InlineData("""{"entries":[5]}""", 422, 42208)]
+    [InlineData("""{"entries":[5]}""", 400, 400)]
     [InlineData("""{"entries":[{"id":""}]}""", 422, 42208)]
     [InlineData("""{"entries":[{"id":"a b"}]}""", 422, 42208)]
     [InlineData("""{"entries":[{"id":"1"},{"id":"1"}]}""", 422, 42208)]

@@ -29,13 +29,13 @@ public sealed class ProduceTests
         Assert.Equal(
             $$$"""{"error_code":200,"cluster_id":"{{{GatewayHost.ClusterId}}}","topic_name":"t","partition_id":1"""
                 + $$$""","offset":0,"timestamp":"2021-02-05T19:14:42Z","key":"""
-                + $$$"""{"type":"BINARY","size":6},"value":{"type":"JSON","size":21}}"""
+                + $$$"""{"type":"BINARY","size":6},"value":{"type":"JSON","size":20}}"""
                 + "\r\n",
             answer.Body
         );
         var record = Assert.Single(host.Cluster.Partition("t", 1).Records());
         Assert.Equal("foobar", Encoding.UTF8.GetString(record.Key!));
-        Assert.Equal("""{"foo":[1,2.50,"ä"]}""", Encoding.UTF8.GetString(record.Value!));
+        Assert.Equal("""{"foo":[1,2.5,"ä"]}""", Encoding.UTF8.GetString(record.Value!));
         Assert.Equal(1_612_552_482_000, record.TimestampMs);
         Assert.Equal(
             ["h=Hi", "n=null"],

@@ -49,4 +49,46 @@ public sealed class RequestSourceTests
 
         Assert.Equal(status, (int)response.StatusCode);
     }
+
+    [Theory]
+    [InlineData("https://shop.example.com", true)]
+    [InlineData("http://localhost:5173", true)]
+    [InlineData("http://shop.example.com", false)]
+    [InlineData("https://shop.example.com.evil.example", false)]
+    [InlineData("null", false)]
+    public async Task APage_MayCall_IfItsOriginIsListed(string origin, bool isAllowed)
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync(
+            null,
+            ("AllowedOrigins", "https://Shop.example.com:443/; http://localhost:5173")
+        );
+        host.Client.DefaultRequestHeaders.Add("Origin", origin);
+        host.Client.DefaultRequestHeaders.Add("Sec-Fetch-Site", "cross-site");
+        using var question = new HttpRequestMessage(HttpMethod.Options, "/v1/znodes/a")
+        {
+            Headers = { { "Access-Control-Request-Method", "PUT" } },
+        };
+
+        using HttpResponseMessage preflight = await host.Client.SendAsync(question, TestContext.Current.CancellationToken);
+        using HttpResponseMessage change = await host.Client.PostAsync("/v1/znodes/a", null, TestContext.Current.CancellationToken);
+        using HttpResponseMessage error = await host.Client.GetAsync("/v1/znodes/b", TestContext.Current.CancellationToken);
+
+        Assert.Equal(isAllowed ? 201 : 403, (int)change.StatusCode);
+        Assert.All([preflight, change, error], response =>
+            Assert.Equal(isAllowed, response.Headers.Contains("Access-Control-Allow-Origin"))
+        );
+        Assert.False(preflight.Headers.Contains("Access-Control-Allow-Credentials"));
+    }
+
+    [Theory]
+    [InlineData("*")]
+    [InlineData("shop.example.com")]
+    [InlineData("https://*.example.com")]
+    [InlineData("https://shop.example.com/app")]
+    public void WhatIsNoOrigin_IsRefused(string text) =>
+        Assert.Contains(
+            $"'{text}'",
+            new HttpGatewayOptionsValidator().Validate(null, new() { AllowedOrigins = text }).FailureMessage,
+            StringComparison.Ordinal
+        );
 }

@@ -112,7 +112,7 @@ public sealed class TopicResourceTests
     [InlineData("""{"topic_name":"t","configs":[{"name":"no.such","value":"1"}]}""", 400, 40002, "no.such")]
     [InlineData("""{"topic_name":"t","configs":[{"name":"retention.ms","value":"x"}]}""", 400, 40002, "retention.ms")]
     [InlineData("""{"topic_name":"t","configs":[{"name":"retention.ms"}]}""", 400, 40002, "configs")]
-    [InlineData("""{"topic_name":"t","configs":[null]}""", 400, 40002, "configs")]
+    [InlineData("""{"topic_name":"t","configs":[null]}""", 422, 42206, "configs")]
     [InlineData("""{"topic_name":"t","partitions_count":"x"}""", 400, 400, "$.partitions_count")]
     [InlineData("""{}""", 422, 42206, "topic_name")]
     [InlineData("""null""", 422, 42206, "null")]

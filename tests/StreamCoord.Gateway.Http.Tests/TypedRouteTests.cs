@@ -61,18 +61,31 @@ public sealed partial class TypedRouteTests
     public async Task A_route_has_the_model_that_the_gateway_declares()
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
-        (Sample Sample, Type Model)[] declared =
+        // The tool prints whole records and AdminServer's fields as they arrive, and a watch is a stream.
+        string[] untyped =
+        [
+            "RecordApi.Fetch",
+            "KeyApi.Read",
+            "KeyApi.History",
+            "V2ConsumerApi.Records",
+            "ZNodeApi.Watch",
+            "ZNodeApi.Command",
+        ];
+        (Sample Sample, Type[] Models)[] declared =
         [
             .. from endpoint in host.Endpoints
             from answer in endpoint.Metadata.GetOrderedMetadata<ApiAnswer>()
             where answer.Model is not null
             from method in endpoint.Metadata.GetRequiredMetadata<IHttpMethodMetadata>().HttpMethods
             join sample in Samples on OperationOf(method, endpoint.RoutePattern.RawText!) equals sample.Operation
-            select (sample, answer.Model!),
+            where !untyped.Contains($"{sample}")
+            select (sample, answer.Views.Append(answer.Model!).ToArray()),
         ];
 
         Assert.NotEmpty(declared);
-        Assert.All(declared, each => Assert.IsType(typeof(ApiRoute<>).MakeGenericType(each.Model), each.Sample.Route, exactMatch: false));
+        Assert.All(declared, each =>
+            Assert.Contains(each.Models, model => typeof(ApiRoute<>).MakeGenericType(model).IsInstanceOfType(each.Sample.Route))
+        );
     }
 
     [Fact]

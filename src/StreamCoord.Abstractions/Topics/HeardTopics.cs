@@ -16,8 +16,24 @@ internal sealed class HeardTopics(ITopicNames heard, TimeProvider time)
     /// <summary>How long a write waits for a grain that has answered before. A slow silo must not be felt.</summary>
     private static readonly TimeSpan WritePatience = TimeSpan.FromMilliseconds(20);
 
-    // The configs of the topics that were written through this silo. It is emptied when it is full.
-    private readonly ConcurrentDictionary<TopicId, IReadOnlyDictionary<string, string>> _configs = new();
+    /// <summary>How long the configs that <see cref="FindRecent"/> returns may be out of date.</summary>
+    private static readonly TimeSpan RecentAgeMax = TimeSpan.FromSeconds(10);
+
+    // The topics that were written through this silo. It is emptied when it is full.
+    private readonly ConcurrentDictionary<TopicId, (TopicDescription Topic, long ReadAt)> _written = new();
+
+    /// <summary>
+    /// Returns what <see cref="FindForWriteAsync"/> has lately found, or null. Its id and partition count are current, because every live
+    /// silo has read a topic's deletion or growth before that is acknowledged.
+    /// </summary>
+    public TopicDescription? FindRecent(string name) =>
+        heard.FindId(name) is { } topicId
+        && _written.TryGetValue(topicId, out (TopicDescription Topic, long ReadAt) known)
+        && known.Topic.Name == name
+        && !heard.Contains(new(name, known.Topic.Partitions.Count))
+        && time.GetElapsedTime(known.ReadAt) < RecentAgeMax
+            ? known.Topic
+            : null;
 
     /// <summary>Describes a topic.</summary>
     /// <param name="name">Its name.</param>
@@ -44,13 +60,13 @@ internal sealed class HeardTopics(ITopicNames heard, TimeProvider time)
     public async Task<TopicReply> FindForWriteAsync(string name, Func<Task<TopicReply>> ask)
     {
         Task<TopicReply> found = FindAsync(name, AskAndRememberAsync);
-        if (heard.FindId(name) is { } topicId && _configs.TryGetValue(topicId, out IReadOnlyDictionary<string, string>? configs))
+        if (heard.FindId(name) is { } topicId && _written.TryGetValue(topicId, out (TopicDescription Topic, long) earlier))
         {
             await ((Task)found).WaitAsync(WritePatience, time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
             if (!found.IsCompleted && heard.Describe(name) is { } known && known.TopicId == topicId)
             {
                 found.Ignore();
-                return TopicReply.Done(known with { Configs = configs });
+                return TopicReply.Done(known with { Configs = earlier.Topic.Configs });
             }
         }
         return await found;
@@ -60,11 +76,11 @@ internal sealed class HeardTopics(ITopicNames heard, TimeProvider time)
             TopicReply reply = await ask();
             if (reply.Topic is { } topic)
             {
-                if (!_configs.ContainsKey(topic.TopicId) && _configs.Count >= RememberedMax)
+                if (!_written.ContainsKey(topic.TopicId) && _written.Count >= RememberedMax)
                 {
-                    _configs.Clear();
+                    _written.Clear();
                 }
-                _configs[topic.TopicId] = topic.Configs;
+                _written[topic.TopicId] = (topic, time.GetTimestamp());
             }
             return reply;
         }

@@ -86,3 +86,6 @@ public sealed record SiloPort(
 
 /// <summary>Requests that authorization would deny, with the time since the last one and the command that allows them.</summary>
 public sealed record ReportedDenial(string User, IReadOnlyList<string> Hosts, string Reason, string? Command, long AgeSeconds);
+
+/// <summary>A user's new password.</summary>
+public sealed record PasswordBody(string? Password);

@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace StreamCoord.Api.Models;
 
 /// <summary>A delegation token, without its password. Times are in milliseconds since 1970.</summary>
@@ -23,7 +21,6 @@ public sealed record TokenSummary(
 /// <summary>The request for a delegation token.</summary>
 /// <param name="Owner">The user that it logs in as; null for the caller.</param>
 /// <param name="LifetimeMs">How long renewals can keep it valid; null for the longest time.</param>
-[JsonUnmappedMemberHandling(JsonUnmappedMemberHandling.Disallow)]
 public sealed record TokenCreation(string? Owner, IReadOnlyList<string>? Renewers, long? LifetimeMs);
 
 /// <summary>A new delegation token, and the password with which its id logs in.</summary>

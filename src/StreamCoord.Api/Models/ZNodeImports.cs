@@ -11,15 +11,15 @@ public sealed record ImportedZNode(
     // The generated serializer would write a null array as an empty one.
     [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? Data,
     IReadOnlyList<ImportedAcl>? Acl,
-    long Czxid,
-    long Mzxid,
-    long Pzxid,
-    long Ctime,
-    long Mtime,
-    int Version,
-    int Aversion,
-    long Owner,
-    int ChildrenCreated
+    long Czxid = 0,
+    long Mzxid = 0,
+    long Pzxid = 0,
+    long Ctime = 0,
+    long Mtime = 0,
+    int Version = 0,
+    int Aversion = 0,
+    long Owner = 0,
+    int ChildrenCreated = 0
 );
 
 /// <summary>An ACL entry, with ZooKeeper's permission bits.</summary>

@@ -75,7 +75,7 @@ internal static class RecordApi
     public static ApiRoute<CopyResult> Copy(RecordSelection selection, string target) =>
         new(Post, "/v1/records:copy", [.. (selection with { Isolation = null }).Parameters, ("target", target)]);
 
-    public static ApiRoute Import(string topic, ImportOptions? options = null) =>
+    public static ApiRoute<ImportResult> Import(string topic, ImportOptions? options = null) =>
         new(Post, $"/v1/topics/{topic}/records:import", options?.Parameters ?? []);
 
     public static ApiRoute<TopicPushResult> Push(string topic) => new(Post, $"/v1/topics/{topic}/records:push");

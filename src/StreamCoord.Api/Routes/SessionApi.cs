@@ -8,9 +8,9 @@ internal static class SessionApi
 {
     public static PagedRoute<SessionSummary> List() => new(Get, "/v1/sessions");
 
-    public static ApiRoute Open() => new(Post, "/v1/sessions");
+    public static ApiRoute<OpenedSession> Open() => new(Post, "/v1/sessions");
 
-    public static ApiRoute KeepAlive(string session) => new(Put, $"/v1/sessions/{session}");
+    public static ApiRoute<SessionState> KeepAlive(string session) => new(Put, $"/v1/sessions/{session}");
 
     public static ApiRoute Close(string session) => new(Delete, $"/v1/sessions/{session}");
 

@@ -10,5 +10,5 @@ internal static class V2Api
 
     public static ApiRoute<V2Topic> Topic(string topic) => new(Get, $"/topics/{topic}");
 
-    public static ApiRoute CreateConsumer(string group) => new(Post, $"/consumers/{group}");
+    public static ApiRoute<V2Consumer> CreateConsumer(string group) => new(Post, $"/consumers/{group}");
 }

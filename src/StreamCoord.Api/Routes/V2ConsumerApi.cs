@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using static System.Net.Http.HttpMethod;
 
 namespace StreamCoord.Api;
@@ -9,7 +10,7 @@ internal sealed class V2ConsumerApi(RoutePath baseUri)
 
     public ApiRoute Records(Decoding decoding) => new(Get, $"{baseUri}/records", decoding.Parameters);
 
-    public ApiRoute Commit() => new(Post, $"{baseUri}/offsets");
+    public ApiRoute<IReadOnlyList<OffsetBody>> Commit() => new(Post, $"{baseUri}/offsets");
 
     public ApiRoute Close() => new(Delete, baseUri);
 }

@@ -20,7 +20,7 @@ internal sealed class V3Api(string cluster)
 
     public ApiRoute<KafkaTopic> Topic(string topic) => new(Get, $"{Root}/topics/{topic}");
 
-    public ApiRoute GrowTopic(string topic) => new(Patch, $"{Root}/topics/{topic}");
+    public ApiRoute<KafkaTopic> GrowTopic(string topic) => new(Patch, $"{Root}/topics/{topic}");
 
     public ApiRoute RemoveTopic(string topic) => new(Delete, $"{Root}/topics/{topic}");
 

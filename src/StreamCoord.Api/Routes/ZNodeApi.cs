@@ -6,28 +6,33 @@ namespace StreamCoord.Api;
 /// <summary>Znodes, by their absolute path.</summary>
 internal static class ZNodeApi
 {
-    public static ApiRoute Read(string path) => new(Get, PathOf(path));
+    public static ApiRoute<ZNodeWithData> Read(string path) => new(Get, PathOf(path));
 
-    public static ApiRoute Stat(string path, bool sync = false) => new(Get, PathOf(path), ("view", "stat"), ("sync", sync));
+    public static ApiRoute<ZNodeWithStat> Stat(string path, bool sync = false) => new(Get, PathOf(path), ("view", "stat"), ("sync", sync));
 
-    public static ApiRoute ChildNames(string path) => new(Get, PathOf(path), ("view", "children"));
+    public static ApiRoute<ZNodeChildren> ChildNames(string path) => new(Get, PathOf(path), ("view", "children"));
 
-    public static ApiRoute Acl(string path) => new(Get, PathOf(path), ("view", "acl"));
+    public static ApiRoute<ZNodeAcl> Acl(string path) => new(Get, PathOf(path), ("view", "acl"));
 
     public static ApiRoute Watch(string path, string? mode = null) =>
         new(Get, PathOf(path), ("view", "watch"), QueryParameter.EvenIfEmpty("mode", mode));
 
-    public static ApiRoute Create(string path, string? mode = null, long? ttlMs = null, string? acl = null, string? session = null) =>
-        new(Post, PathOf(path), ("mode", mode), ("ttl_ms", ttlMs), QueryParameter.EvenIfEmpty("acl", acl), ("session", session));
+    public static ApiRoute<ZNodeWithStat> Create(
+        string path,
+        string? mode = null,
+        long? ttlMs = null,
+        string? acl = null,
+        string? session = null
+    ) => new(Post, PathOf(path), ("mode", mode), ("ttl_ms", ttlMs), QueryParameter.EvenIfEmpty("acl", acl), ("session", session));
 
-    public static ApiRoute SetData(string path) => new(Put, PathOf(path));
+    public static ApiRoute<ZNodeWithStat> SetData(string path) => new(Put, PathOf(path));
 
-    public static ApiRoute SetAcl(string path, string acl) =>
+    public static ApiRoute<ZNodeWithStat> SetAcl(string path, string acl) =>
         new(Put, PathOf(path), ("view", "acl"), QueryParameter.EvenIfEmpty("acl", acl));
 
     public static ApiRoute Remove(string path) => new(Delete, PathOf(path));
 
-    public static ApiRoute Multi() => new(Post, "/v1/znodes:multi");
+    public static ApiRoute<OpResults> Multi() => new(Post, "/v1/znodes:multi");
 
     public static ApiRoute<ZNodeDetail> Describe(string path, int? dataBytes = null) =>
         new(Get, "/v1/tree/znode", ("path", path), ("data_bytes", dataBytes));

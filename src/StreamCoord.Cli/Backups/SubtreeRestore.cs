@@ -49,14 +49,9 @@ internal sealed class SubtreeRestore(Invocation call, SourceArchive archive, Sub
     {
         foreach (WholeZNode ancestor in SubtreeSelection.LineOf(move.From).Skip(1).Select(path => _tree.ByPath[path]))
         {
-            if ((await call.FindAsync(ZNodeApi.Stat(ancestor.Path, sync: true)))?["stat"] is { } stat)
+            if ((await call.FindAsync(ZNodeApi.Stat(ancestor.Path, sync: true)))?.Stat is { } stat)
             {
-                await EnsureSequenceAsync(
-                    ancestor,
-                    StatArithmetic.ChildrenCreated((int)stat["cversion"]!, (int)stat["num_children"]!),
-                    znodes[0],
-                    zxid
-                );
+                await EnsureSequenceAsync(ancestor, StatArithmetic.ChildrenCreated(stat.Cversion, stat.NumChildren), znodes[0], zxid);
                 return;
             }
             znodes.Insert(0, ancestor);

@@ -118,7 +118,7 @@ internal static class AclCommands
     private static async Task<int> AddAsync(Invocation call)
     {
         KafkaAcl[] rules = RulesOf(call);
-        var body = new JsonObject { ["data"] = JsonSerializer.SerializeToNode(rules, ApiJson.Of<IEnumerable<KafkaAcl>>()) };
+        var body = new AclBatchBody([.. rules.Select(acl => acl.ToBody())]);
         await call.SendAsync(v3 => v3.CreateAcls(), ApiClient.Json(body));
         Print(call, rules);
         return ExitCodes.Done;

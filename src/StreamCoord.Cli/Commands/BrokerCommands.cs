@@ -34,8 +34,11 @@ internal static class BrokerCommands
         KeyValuePair<string, string>[] pairs = [.. Pairs.Parse(call.Value(Set), Set.Name)];
         if (pairs.Length > 0)
         {
-            JsonArray changes = [.. pairs.Select(pair => LossConfirmation.Change(pair.Key, pair.Value is "" ? null : pair.Value))];
-            await LossConfirmation.RequireAsync(call, BrokerApi.PreviewConfigs(), new() { ["data"] = changes });
+            ConfigOperationBody[] changes =
+            [
+                .. pairs.Select(pair => LossConfirmation.Change(pair.Key, pair.Value is "" ? null : pair.Value)),
+            ];
+            await LossConfirmation.RequireAsync(call, BrokerApi.PreviewConfigs(), new AlterConfigsBody(changes));
         }
         V3Api v3 = await call.FindClusterAsync();
         V3ConfigApi configs = broker is null ? v3.BrokerDefaults() : v3.BrokerConfigs($"{broker}");
@@ -44,7 +47,7 @@ internal static class BrokerCommands
             await (
                 value is ""
                     ? call.SendAsync(configs.Reset(name))
-                    : call.SendAsync(configs.Set(name), ApiClient.Json(new JsonObject { ["value"] = value }))
+                    : call.SendAsync(configs.Set(name), ApiClient.Json(new ConfigValueBody(value)))
             );
         }
         return await call.ShowAsync(configs.List(), list => list.Data.Select(config => $"{config.Name}={config.Value}"));

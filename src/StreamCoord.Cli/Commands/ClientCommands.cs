@@ -72,7 +72,7 @@ internal static class ClientCommands
             call.Value(Interval),
             call.Value(Match)
         );
-        await call.SendAsync(ClientApi.Subscribe(call.Value(Name)), JsonContent.Create(subscription, ApiJson.Default.MetricsSubscription));
+        await call.SendAsync(ClientApi.Subscribe(call.Value(Name)), ApiClient.Json(subscription));
         call.Print(
             subscription,
             $"Stored the subscription {subscription.Name}. Running clients without another one follow within 5 minutes."

@@ -51,7 +51,7 @@ internal static class ConditionalProduce
         {
             request.Headers.IfNoneMatch.Add(EntityTagHeaderValue.Any);
         }
-        KeyWrite written = (await call.Gateway.SendAsync(request, call.Stop)).Deserialize(ApiJson.Default.KeyWrite)!;
+        KeyWrite written = await call.Gateway.SendAsync<KeyWrite>(request, call.Stop);
         call.Print(written, () =>
             call.Terminal.Error.WriteLine($"The record is durable at offset {written.Offset} of partition {written.Partition}.")
         );

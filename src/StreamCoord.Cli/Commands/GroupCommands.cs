@@ -235,8 +235,7 @@ internal static class GroupCommands
         }
         if (call.Value(Execute))
         {
-            JsonArray targets = [.. offsets.Select(offset => JsonSerializer.SerializeToNode(offset, ApiJson.Default.PartitionOffset))];
-            await call.SendAsync(GroupApi.SetOffsets(group), ApiClient.Json(new JsonObject { ["offsets"] = targets }));
+            await call.SendAsync(GroupApi.SetOffsets(group), ApiClient.Json(new GroupOffsetsBody(offsets)));
         }
         call.Print(offsets, () => PrintTargets(call, group, offsets));
         return ExitCodes.Done;

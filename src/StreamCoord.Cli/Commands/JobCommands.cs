@@ -206,7 +206,7 @@ internal static class JobCommands
 
     private static async Task<T> SendAsync<T>(Invocation call, ApiRoute<T> route)
     {
-        using var body = JsonContent.Create(SelectionOf(call), ApiJson.Default.JobSelection);
+        using var body = ApiClient.Json(SelectionOf(call));
         return await call.SendAsync(route, body);
     }
 

@@ -25,7 +25,7 @@ internal static class LogLevelCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         string broker = $"{call.Value(Broker)}";
-        JsonObject levels = [];
+        Dictionary<string, string?> levels = [];
         foreach (string logger in call.Value(Reset) ?? [])
         {
             levels[logger] = null;
@@ -39,7 +39,7 @@ internal static class LogLevelCommand
         }
         if (levels.Count > 0)
         {
-            await call.SendAsync(BrokerApi.SetLogLevels(broker), ApiClient.Json(new JsonObject { ["levels"] = levels }));
+            await call.SendAsync(BrokerApi.SetLogLevels(broker), ApiClient.Json(new LoggerChanges(levels)));
         }
         LoggerSummary[] shown =
         [

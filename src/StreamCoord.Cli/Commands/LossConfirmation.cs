@@ -15,12 +15,11 @@ internal static class LossConfirmation
     };
 
     /// <summary>Returns one entry of a list of changes. A null value restores the default.</summary>
-    public static JsonObject Change(string name, string? value) =>
-        value is null ? new() { ["name"] = name, ["operation"] = "DELETE" } : new() { ["name"] = name, ["value"] = value };
+    public static ConfigOperationBody Change(string name, string? value) => new(name, value, value is null ? "DELETE" : "SET");
 
     /// <summary>Requires consent to a change of configs, if the silo warns of it.</summary>
     /// <exception cref="CliException">The user has declined, or a script lacks the flag.</exception>
-    public static async Task RequireAsync(Invocation call, ApiRoute<RecordLoss> preview, JsonObject changes)
+    public static async Task RequireAsync(Invocation call, ApiRoute<RecordLoss> preview, AlterConfigsBody changes)
     {
         RecordLoss loss;
         try

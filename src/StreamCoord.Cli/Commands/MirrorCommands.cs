@@ -92,8 +92,7 @@ internal static class MirrorCommands
     private static Task<int> MoveAsync(Invocation call, Func<string, MirrorScope, ApiRoute<MirrorDetail>> route) =>
         SendAsync(call, route(call.Value(Name), new(call.Value(Topics) ?? [], call.Value(Timeout) ?? 30_000)), null);
 
-    private static JsonContent? BodyOf(MirrorDefinition? definition) =>
-        definition is null ? null : JsonContent.Create(definition, ApiJson.Default.MirrorDefinition);
+    private static HttpContent? BodyOf(MirrorDefinition? definition) => definition is null ? null : ApiClient.Json(definition);
 
     private static Task<int> AlterAsync(Invocation call, MirrorDefinition change) =>
         SendAsync(call, MirrorApi.Alter(call.Value(Name)), change);

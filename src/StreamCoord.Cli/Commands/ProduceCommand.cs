@@ -114,10 +114,8 @@ internal static class ProduceCommand
         {
             return await ConditionalProduce.RunAsync(call, call.Value(Topic), input, lines, OptionsOf(call));
         }
-        JsonNode reply = await WithProgressAsync(call, file, progress => SendAsync(call, new LineContent(input, lines, progress)));
-        call.Print(reply, () =>
-            call.Terminal.Error.WriteLine($"{Counted.Of((long?)reply["records"], "record is", "records are")} durable.")
-        );
+        ImportResult reply = await WithProgressAsync(call, file, progress => SendAsync(call, new LineContent(input, lines, progress)));
+        call.Print(reply, () => call.Terminal.Error.WriteLine($"{Counted.Of(reply.Records, "record is", "records are")} durable."));
         return ExitCodes.Done;
     }
 
@@ -156,7 +154,7 @@ internal static class ProduceCommand
             call.Value(Resume)
         );
 
-    private static async Task<JsonNode> SendAsync(Invocation call, LineContent lines)
+    private static async Task<ImportResult> SendAsync(Invocation call, LineContent lines)
     {
         try
         {
@@ -179,7 +177,7 @@ internal static class ProduceCommand
     }
 
     // A progress bar needs a file of known length and an interactive terminal.
-    private static async Task<JsonNode> WithProgressAsync(Invocation call, FileInfo? file, Func<Action<long>, Task<JsonNode>> send)
+    private static async Task<ImportResult> WithProgressAsync(Invocation call, FileInfo? file, Func<Action<long>, Task<ImportResult>> send)
     {
         if (file is null || !call.Terminal.IsInteractive)
         {

@@ -92,11 +92,7 @@ internal static class PushCommand
         await using CancellationTokenRegistration interrupted = call.Stop.Register(() => abandon.CancelAfter(Grace));
         try
         {
-            return await call.Gateway.SendAsync(
-                RecordApi.Push(call.Value(Topic)),
-                JsonContent.Create(push, ApiJson.Default.TopicPush),
-                abandon.Token
-            );
+            return await call.Gateway.SendAsync(RecordApi.Push(call.Value(Topic)), ApiClient.Json(push), abandon.Token);
         }
         catch (OperationCanceledException) when (abandon.IsCancellationRequested)
         {

@@ -91,7 +91,7 @@ internal static class QueueCommands
             Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(),
             call.Value(Adopt)
         );
-        using var body = JsonContent.Create(wanted, ApiJson.Default.QueueCreation);
+        using var body = ApiClient.Json(wanted);
         QueueDetail queue = await call.SendAsync(QueueApi.Create(), body);
         call.Print(queue, $"Created queue '{wanted.Name}' on topic '{wanted.Topic}'. Jobs that fail go to '{queue.DeadLetterTopic}'.");
         return ExitCodes.Done;
@@ -158,12 +158,7 @@ internal static class QueueCommands
             await LossConfirmation.RequireAsync(call, "This lets retention delete the group's unfinished jobs.");
         }
         return changes.Configs!.Count > 0
-            ? await ChangeAsync(
-                call,
-                QueueApi.Configure(call.Value(Group)),
-                "Changed the configuration.",
-                JsonContent.Create(changes, ApiJson.Default.QueueChanges)
-            )
+            ? await ChangeAsync(call, QueueApi.Configure(call.Value(Group)), "Changed the configuration.", ApiClient.Json(changes))
             : await call.ShowAsync(QueueApi.Configs(call.Value(Group)), all => all.Items.Select(each => $"{each.Name}={each.Value}"));
     }
 
@@ -208,7 +203,7 @@ internal static class QueueCommands
     private static Task<int> AnswerAsync(Invocation call, Func<string, ApiRoute> route, string done)
     {
         var answer = new JobAnswer(call.Value(Receipt), call.Value(Delay), call.Value(Reason));
-        return ChangeAsync(call, route(call.Value(Group)), done, JsonContent.Create(answer, ApiJson.Default.JobAnswer));
+        return ChangeAsync(call, route(call.Value(Group)), done, ApiClient.Json(answer));
     }
 
     private static async Task<int> ResetAsync(Invocation call)

@@ -54,7 +54,7 @@ internal static class QuotaCommands
                 : throw CliException.Usage($"The limit '{text}' of {name} is not a number.");
         }
         var quota = new Quota(NameOf(Principal), NameOf(ClientId), NameOf(Address), limits);
-        await call.SendAsync(AccessApi.SetQuota(), JsonContent.Create(quota, ApiJson.Default.Quota));
+        await call.SendAsync(AccessApi.SetQuota(), ApiClient.Json(quota));
         call.Print(quota, "Changed the quota.");
         return ExitCodes.Done;
 

@@ -52,7 +52,7 @@ internal static class TokenCommands
             [.. (call.Value(Renewers) ?? []).Select(NameOf)],
             call.Value(Lifetime)
         );
-        using HttpContent body = JsonContent.Create(creation, ApiJson.Default.TokenCreation);
+        using HttpContent body = ApiClient.Json(creation);
         CreatedToken created = await call.SendAsync(AccessApi.CreateToken(), body);
         call.Print(
             created,

@@ -103,21 +103,12 @@ internal static class TopicCommands
         {
             return ExitCodes.Done;
         }
-        var body = new JsonObject
-        {
-            ["topic_name"] = topic,
-            ["configs"] = new JsonArray([
-                .. ConfigsOf(call).Select(config => new JsonObject { ["name"] = config.Key, ["value"] = config.Value }),
-            ]),
-        };
-        if (call.Value(Partitions) is { } partitions)
-        {
-            body["partitions_count"] = partitions;
-        }
-        if (call.Value(ReplicationFactor) is { } factor)
-        {
-            body["replication_factor"] = factor;
-        }
+        var body = new CreateTopicBody(
+            topic,
+            call.Value(Partitions),
+            call.Value(ReplicationFactor),
+            Configs: [.. ConfigsOf(call).Select(config => new ConfigBody(config.Key, config.Value))]
+        );
         KafkaTopic created = await call.SendAsync(v3 => v3.CreateTopic(), ApiClient.Json(body));
         call.Print(created, $"Created topic {topic}.");
         return ExitCodes.Done;
@@ -125,7 +116,7 @@ internal static class TopicCommands
 
     private static async Task<int> AlterAsync(Invocation call)
     {
-        JsonObject[] changes =
+        ConfigOperationBody[] changes =
         [
             .. ConfigsOf(call).Select(config => LossConfirmation.Change(config.Key, config.Value)),
             .. (call.Value(DeleteConfigs) ?? []).Select(name => LossConfirmation.Change(name, null)),
@@ -137,16 +128,13 @@ internal static class TopicCommands
         await (call.Value(Partitions) is null ? Task.CompletedTask : ConfirmGrowthAsync(call, call.Value(Topic)));
         if (changes.Length > 0)
         {
-            var body = new JsonObject { ["data"] = new JsonArray([.. changes]) };
+            var body = new AlterConfigsBody(changes);
             await LossConfirmation.RequireAsync(call, TopicApi.PreviewConfigs(call.Value(Topic)), body);
             await call.SendAsync(v3 => v3.AlterTopicConfigs(call.Value(Topic)), ApiClient.Json(body));
         }
         if (call.Value(Partitions) is { } partitions)
         {
-            await call.SendAsync(
-                v3 => v3.GrowTopic(call.Value(Topic)),
-                ApiClient.Json(new JsonObject { ["partitions_count"] = partitions })
-            );
+            await call.SendAsync(v3 => v3.GrowTopic(call.Value(Topic)), ApiClient.Json(new PartitionCountBody(partitions)));
         }
         call.Print(await TopicListCommands.DescribeAsync(call, call.Value(Topic)), $"Altered topic {call.Value(Topic)}.");
         return ExitCodes.Done;

@@ -41,7 +41,7 @@ internal static class UserCommands
     {
         string password = await call.Terminal.ReadPasswordAsync(call.Stop)
             ?? throw CliException.Usage("There is no password on standard input.");
-        await call.SendAsync(AccessApi.SetUser(call.Value(User)), ApiClient.Json(new JsonObject { ["password"] = password }));
+        await call.SendAsync(AccessApi.SetUser(call.Value(User)), ApiClient.Json(new PasswordBody(password)));
         bool isHidden = (await call.SendAsync(AccessApi.Users())).Users.Any(each => each.Name == call.Value(User) && each.IsHidden);
         call.Print(
             new JsonObject { ["user"] = call.Value(User) },

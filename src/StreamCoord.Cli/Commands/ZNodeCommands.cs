@@ -4,6 +4,7 @@ using System.Net.ServerSentEvents;
 using System.Text;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
 
@@ -102,16 +103,16 @@ internal static class ZNodeCommands
         if (call.Value(Recursive))
         {
             List<string> paths = [.. await call.Gateway.ListSubtreeAsync(RequireAbsolute(path), call.Stop)];
-            call.Print(new JsonArray([.. paths.Select(name => JsonValue.Create(name))]), () => paths.ForEach(call.Out.WriteLine));
+            call.Print(paths, () => paths.ForEach(call.Out.WriteLine));
             return ExitCodes.Done;
         }
-        JsonNode reply = await call.SendAsync(ZNodeApi.ChildNames(RequireAbsolute(path)));
-        call.Print(call.Value(WithStat) ? reply : reply["children"]!.DeepClone(), () =>
+        ZNodeChildren reply = await call.SendAsync(ZNodeApi.ChildNames(RequireAbsolute(path)));
+        call.Print(call.Value(WithStat) ? reply : reply.Children, () =>
         {
-            call.Out.WriteLine($"[{string.Join(", ", reply["children"]!.AsArray())}]");
+            call.Out.WriteLine($"[{string.Join(", ", reply.Children)}]");
             if (call.Value(WithStat))
             {
-                StatText.Write(call.Out, reply["stat"]!);
+                StatText.Write(call.Out, reply.Stat);
             }
         });
         return ExitCodes.Done;
@@ -119,16 +120,14 @@ internal static class ZNodeCommands
 
     private static async Task<int> GetAsync(Invocation call)
     {
-        JsonNode znode = await call.SendAsync(ZNodeApi.Read(PathOf(call)));
+        ZNodeWithData znode = await call.SendAsync(ZNodeApi.Read(PathOf(call)));
         call.Print(znode, () =>
         {
-            call.Terminal.WriteBytes(
-                (string?)znode["data_base64"] is { } data ? Convert.FromBase64String(data) : Encoding.UTF8.GetBytes("null")
-            );
+            call.Terminal.WriteBytes(znode.DataBase64 is { } data ? data.Span : "null"u8);
             call.Out.WriteLine();
             if (call.Value(WithStat))
             {
-                StatText.Write(call.Out, znode["stat"]!);
+                StatText.Write(call.Out, znode.Stat);
             }
         });
         return ExitCodes.Done;
@@ -136,19 +135,20 @@ internal static class ZNodeCommands
 
     private static async Task<int> StatAsync(Invocation call)
     {
-        JsonNode reply = await call.SendAsync(ZNodeApi.Stat(PathOf(call)));
-        call.Print(reply["stat"]!.DeepClone(), () => StatText.Write(call.Out, reply["stat"]!));
+        ZNodeWithStat reply = await call.SendAsync(ZNodeApi.Stat(PathOf(call)));
+        call.Print(reply.Stat, () => StatText.Write(call.Out, reply.Stat));
         return ExitCodes.Done;
     }
 
     private static async Task<int> SetAsync(Invocation call)
     {
-        JsonNode reply = (await SendAsync(call, ZNodeApi.SetData(PathOf(call)), await DataOfAsync(call)))!;
+        HttpRequestMessage request = IfVersion(call, ZNodeApi.SetData(PathOf(call)).ToRequest(await DataOfAsync(call)));
+        ZNodeWithStat reply = await call.Gateway.SendAsync<ZNodeWithStat>(request, call.Stop);
         call.Print(reply, () =>
         {
             if (call.Value(WithStat))
             {
-                StatText.Write(call.Out, reply["stat"]!);
+                StatText.Write(call.Out, reply.Stat);
             }
         });
         return ExitCodes.Done;
@@ -156,7 +156,7 @@ internal static class ZNodeCommands
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
-        await SendAsync(call, ZNodeApi.Remove(PathOf(call)), null);
+        await call.Gateway.SendAsync(IfVersion(call, ZNodeApi.Remove(PathOf(call)).ToRequest()), call.Stop);
         return ExitCodes.Done;
     }
 
@@ -169,8 +169,8 @@ internal static class ZNodeCommands
 
     private static async Task<int> GetAclAsync(Invocation call)
     {
-        JsonNode reply = await call.SendAsync(ZNodeApi.Acl(PathOf(call)));
-        call.Print(reply["acl"]!.DeepClone(), () => reply["acl"]!.AsArray().ToList().ForEach(entry => call.Out.WriteLine(entry)));
+        ZNodeAcl reply = await call.SendAsync(ZNodeApi.Acl(PathOf(call)));
+        call.Print(reply.Acl, () => reply.Acl.ToList().ForEach(call.Out.WriteLine));
         return ExitCodes.Done;
     }
 
@@ -187,7 +187,7 @@ internal static class ZNodeCommands
             call.Print(new JsonObject { ["changed"] = count }, $"Set the ACL of {Counted.Of(count, "znode")}.");
             return ExitCodes.Done;
         }
-        JsonNode reply = await call.SendAsync(ZNodeApi.SetAcl(PathOf(call), call.Value(Acl)));
+        ZNodeWithStat reply = await call.SendAsync(ZNodeApi.SetAcl(PathOf(call), call.Value(Acl)));
         call.Print(reply, () => { });
         return ExitCodes.Done;
     }
@@ -230,7 +230,8 @@ internal static class ZNodeCommands
     {
         string path = call.Value(Path);
         string mode = ModeOf(call);
-        ApiRoute Creation(string? owner) => ZNodeApi.Create(PathOf(call), mode, call.Value(TtlMs), call.Value(WithAcl), owner);
+        ApiRoute<ZNodeWithStat> Creation(string? owner) =>
+            ZNodeApi.Create(PathOf(call), mode, call.Value(TtlMs), call.Value(WithAcl), owner);
         if (call.Value(Parents))
         {
             await CreateParentsAsync(call, path);
@@ -241,30 +242,30 @@ internal static class ZNodeCommands
             PrintCreated(call, await call.SendAsync(Creation(owner: null), data));
             return ExitCodes.Done;
         }
-        JsonNode session = await call.SendAsync(SessionApi.Open(), ApiClient.Json(new JsonObject { ["timeout_ms"] = SessionTimeoutMs }));
+        OpenedSession session = await call.SendAsync(SessionApi.Open(), ApiClient.Json(new SessionCreation(SessionTimeoutMs)));
         try
         {
-            PrintCreated(call, (await SendForAsync(call, session, Creation(IdOf(session)), data, call.Stop))!);
+            PrintCreated(call, await call.Gateway.SendAsync<ZNodeWithStat>(InSession(session, Creation(session.Id), data), call.Stop));
             await call.Out.FlushAsync(call.Stop);
             await KeepAliveAsync(call, session);
             return ExitCodes.Done;
         }
         finally
         {
-            await SendForAsync(call, session, SessionApi.Close(IdOf(session)), null, CancellationToken.None);
+            await call.Gateway.SendAsync(InSession(session, SessionApi.Close(session.Id)), CancellationToken.None);
         }
     }
 
-    private static void PrintCreated(Invocation call, JsonNode created) => call.Print(created, $"Created {created["path"]}");
+    private static void PrintCreated(Invocation call, ZNodeWithStat created) => call.Print(created, $"Created {created.Path}");
 
-    private static async Task KeepAliveAsync(Invocation call, JsonNode session)
+    private static async Task KeepAliveAsync(Invocation call, OpenedSession session)
     {
-        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds((long)session["timeout_ms"]! / 3.0), call.Terminal.Time);
+        using var timer = new PeriodicTimer(TimeSpan.FromMilliseconds(session.TimeoutMs / 3.0), call.Terminal.Time);
         try
         {
             while (await timer.WaitForNextTickAsync(call.Stop))
             {
-                await SendForAsync(call, session, SessionApi.KeepAlive(IdOf(session)), null, call.Stop);
+                await call.Gateway.SendAsync(InSession(session, SessionApi.KeepAlive(session.Id)), call.Stop);
             }
         }
         catch (OperationCanceledException) when (call.Stop.IsCancellationRequested)
@@ -275,29 +276,20 @@ internal static class ZNodeCommands
 
     private static string PathOf(Invocation call) => RequireAbsolute(call.Value(Path));
 
-    private static string IdOf(JsonNode session) => $"{session["id"]}";
-
-    private static Task<JsonNode?> SendForAsync(
-        Invocation call,
-        JsonNode session,
-        ApiRoute route,
-        HttpContent? body,
-        CancellationToken stop
-    )
+    private static HttpRequestMessage InSession(OpenedSession session, ApiRoute route, HttpContent? body = null)
     {
         HttpRequestMessage request = route.ToRequest(body);
-        request.Headers.Add("X-Session-Password", (string)session["password"]!);
-        return call.Gateway.SendAsync(request, stop);
+        request.Headers.Add("X-Session-Password", session.Password);
+        return request;
     }
 
-    private static Task<JsonNode?> SendAsync(Invocation call, ApiRoute route, HttpContent? body)
+    private static HttpRequestMessage IfVersion(Invocation call, HttpRequestMessage request)
     {
-        HttpRequestMessage request = route.ToRequest(body);
         if (call.Value(Version) is { } version)
         {
             request.Headers.TryAddWithoutValidation("If-Match", string.Create(CultureInfo.InvariantCulture, $"\"{version}\""));
         }
-        return call.Gateway.SendAsync(request, call.Stop);
+        return request;
     }
 
     private static async Task<HttpContent?> DataOfAsync(Invocation call)

@@ -4,6 +4,7 @@ using System.Text.Encodings.Web;
 using System.Text.Json;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.ZNodes;
 using StreamCoord.Silo.Backups;
 
@@ -32,7 +33,7 @@ internal static class ZNodeTransferCommands
     private static async Task<int> ExportAsync(Invocation call)
     {
         string path = call.Value(Path);
-        JsonNode root = await call.SendAsync(ZNodeApi.Read(ZNodeCommands.RequireAbsolute(path)));
+        ZNodeWithData root = await call.SendAsync(ZNodeApi.Read(ZNodeCommands.RequireAbsolute(path)));
         if (IsEphemeral(root))
         {
             throw new CliException(ExitCodes.Refused, $"{path} is ephemeral and cannot be exported.");
@@ -61,10 +62,10 @@ internal static class ZNodeTransferCommands
         return ExitCodes.Done;
     }
 
-    private static bool IsEphemeral(JsonNode znode) => Convert.ToInt64(((string)znode["stat"]!["ephemeral_owner"]!)[2..], 16) != 0;
+    private static bool IsEphemeral(ZNodeWithData znode) => Convert.ToInt64(znode.Stat.EphemeralOwner[2..], 16) != 0;
 
     // Returns null if the znode has been deleted meanwhile.
-    private static async Task<JsonObject?> ReadAsync(Invocation call, string path, JsonNode znode)
+    private static async Task<JsonObject?> ReadAsync(Invocation call, string path, ZNodeWithData znode)
     {
         if (await call.Gateway.FindChildrenAsync(path, call.Stop) is not { } names)
         {
@@ -94,9 +95,9 @@ internal static class ZNodeTransferCommands
         }
         return new JsonObject
         {
-            ["data_base64"] = znode["data_base64"]?.DeepClone(),
-            ["acl"] = rights["acl"]!.DeepClone(),
-            ["children_created"] = StatArithmetic.ChildrenCreated((int)znode["stat"]!["cversion"]!, (int)znode["stat"]!["num_children"]!),
+            ["data_base64"] = znode.DataBase64 is { } data ? Convert.ToBase64String(data.Span) : null,
+            ["acl"] = new JsonArray([.. rights.Acl]),
+            ["children_created"] = StatArithmetic.ChildrenCreated(znode.Stat.Cversion, znode.Stat.NumChildren),
             ["children"] = children,
         };
     }

@@ -1,9 +1,11 @@
 using System.Net.Http.Headers;
 using System.Runtime.CompilerServices;
 using System.Text;
+using System.Text.Json;
 using System.Text.Json.Nodes;
 using System.Text.Unicode;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.Http;
 
@@ -14,7 +16,6 @@ namespace StreamCoord.Cli.Http;
 internal static class GroupRecordSource
 {
     private const string BinaryRecords = "application/vnd.kafka.binary.v2+json";
-    private const string Version2 = "application/vnd.kafka.v2+json";
 
     /// <summary>Joins the group and reads until it is cancelled or has yielded <paramref name="left"/> records.</summary>
     public static async IAsyncEnumerable<JsonNode> ReadAsync(
@@ -25,26 +26,12 @@ internal static class GroupRecordSource
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        JsonNode instance = await SendAsync(
-            call,
-            V2Api.CreateConsumer(group),
-            new JsonObject
-            {
-                ["format"] = "binary",
-                ["auto.offset.reset"] = options.From,
-                ["auto.commit.enable"] = "false",
-            },
-            stop
-        );
-        var consumer = new V2ConsumerApi((string)instance["base_uri"]!);
+        var settings = new CreateConsumerBody(AutoOffsetReset: options.From, AutoCommitEnable: JsonElement.Parse("false"));
+        V2Consumer instance = await call.Gateway.SendAsync(V2Api.CreateConsumer(group), ApiClient.Json(settings), stop);
+        var consumer = new V2ConsumerApi(instance.BaseUri);
         try
         {
-            await SendAsync(
-                call,
-                consumer.Subscribe(),
-                new JsonObject { ["topics"] = new JsonArray([.. options.Topics.Select(topic => JsonValue.Create(topic))]) },
-                stop
-            );
+            await call.Gateway.SendAsync(consumer.Subscribe(), ApiClient.Json(new SubscriptionBody(options.Topics)), stop);
             while (left > 0)
             {
                 HttpRequestMessage request = consumer.Records(options.Decoding).ToRequest();
@@ -61,28 +48,22 @@ internal static class GroupRecordSource
         }
         finally
         {
-            await SendAsync(call, consumer.Close(), null, CancellationToken.None);
+            await call.Gateway.SendAsync(consumer.Close(), CancellationToken.None);
         }
     }
 
     // Ctrl-C does not cancel it, because the records have been printed.
     private static async Task CommitAsync(Invocation call, V2ConsumerApi consumer, JsonNode[] batch)
     {
-        JsonNode[] partitions =
+        OffsetBody[] partitions =
         [
             .. from record in batch
             group (long)record["offset"]! by (Topic: (string)record["topic"]!, Index: (int)record["partition"]!) into partition
-            select new JsonObject
-            {
-                ["topic"] = partition.Key.Topic,
-                ["partition"] = partition.Key.Index,
-                ["offset"] = partition.Last(),
-            },
+            select new OffsetBody(partition.Key.Topic, partition.Key.Index, partition.Last()),
         ];
         if (partitions.Length > 0)
         {
-            var body = new JsonObject { ["offsets"] = new JsonArray(partitions) };
-            await SendAsync(call, consumer.Commit(), body, CancellationToken.None);
+            await call.Gateway.SendAsync(consumer.Commit(), ApiClient.Json(new OffsetsBody(partitions)), CancellationToken.None);
         }
     }
 
@@ -109,7 +90,4 @@ internal static class GroupRecordSource
         }
         return result;
     }
-
-    private static Task<JsonNode> SendAsync(Invocation call, ApiRoute route, JsonNode? body, CancellationToken stop) =>
-        call.Gateway.SendAsync(route, body is null ? null : ApiClient.Json(body, Version2), stop);
 }

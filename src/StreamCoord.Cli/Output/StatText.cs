@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.Output;
 
@@ -7,21 +8,21 @@ namespace StreamCoord.Cli.Output;
 internal static class StatText
 {
     /// <summary>Writes a Stat in the order and with the names of zkCli.</summary>
-    public static void Write(TextWriter writer, JsonNode stat)
+    public static void Write(TextWriter writer, Stat stat)
     {
-        writer.WriteLine($"cZxid = {stat["czxid"]}");
-        writer.WriteLine($"ctime = {TimeOf(stat["ctime"])}");
-        writer.WriteLine($"mZxid = {stat["mzxid"]}");
-        writer.WriteLine($"mtime = {TimeOf(stat["mtime"])}");
-        writer.WriteLine($"pZxid = {stat["pzxid"]}");
-        writer.WriteLine($"cversion = {stat["cversion"]}");
-        writer.WriteLine($"dataVersion = {stat["version"]}");
-        writer.WriteLine($"aclVersion = {stat["aversion"]}");
-        writer.WriteLine($"ephemeralOwner = {stat["ephemeral_owner"]}");
-        writer.WriteLine($"dataLength = {stat["data_length"]}");
-        writer.WriteLine($"numChildren = {stat["num_children"]}");
+        writer.WriteLine($"cZxid = {stat.Czxid}");
+        writer.WriteLine($"ctime = {TimeOf(stat.Ctime)}");
+        writer.WriteLine($"mZxid = {stat.Mzxid}");
+        writer.WriteLine($"mtime = {TimeOf(stat.Mtime)}");
+        writer.WriteLine($"pZxid = {stat.Pzxid}");
+        writer.WriteLine($"cversion = {stat.Cversion}");
+        writer.WriteLine($"dataVersion = {stat.Version}");
+        writer.WriteLine($"aclVersion = {stat.Aversion}");
+        writer.WriteLine($"ephemeralOwner = {stat.EphemeralOwner}");
+        writer.WriteLine($"dataLength = {stat.DataLength}");
+        writer.WriteLine($"numChildren = {stat.NumChildren}");
     }
 
-    private static string TimeOf(JsonNode? timeMs) =>
-        DateTimeOffset.FromUnixTimeMilliseconds((long)timeMs!).ToString("ddd MMM dd HH:mm:ss 'UTC' yyyy", CultureInfo.InvariantCulture);
+    private static string TimeOf(long timeMs) =>
+        DateTimeOffset.FromUnixTimeMilliseconds(timeMs).ToString("ddd MMM dd HH:mm:ss 'UTC' yyyy", CultureInfo.InvariantCulture);
 }

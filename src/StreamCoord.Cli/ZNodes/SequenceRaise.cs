@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Commands;
 
 namespace StreamCoord.Cli.ZNodes;
@@ -14,13 +15,13 @@ internal sealed class SequenceRaise(Invocation call, string path)
     /// <summary>Ensures that the next sequential child gets at least this number. Durable on completion.</summary>
     public async Task RunAsync(int next)
     {
-        JsonNode stat = (await call.SendAsync(ZNodeApi.Stat(ZNodeCommands.RequireAbsolute(path), sync: true)))["stat"]!;
+        Stat stat = (await call.SendAsync(ZNodeApi.Stat(ZNodeCommands.RequireAbsolute(path), sync: true))).Stat;
         string step = ZNodeCommands.Join(path, StepName);
         var batch = new ZNodeBatch(call);
-        for (long created = StatArithmetic.ChildrenCreated((int)stat["cversion"]!, (int)stat["num_children"]!); created < next; created++)
+        for (long created = StatArithmetic.ChildrenCreated(stat.Cversion, stat.NumChildren); created < next; created++)
         {
-            await batch.AddAsync(new JsonObject { ["op"] = "create", ["path"] = step }, step.Length);
-            await batch.AddAsync(new JsonObject { ["op"] = "delete", ["path"] = step }, step.Length);
+            await batch.AddAsync(new("create", step), step.Length);
+            await batch.AddAsync(new("delete", step), step.Length);
         }
         await batch.FlushAsync();
     }

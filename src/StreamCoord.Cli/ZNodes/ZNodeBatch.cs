@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.ZNodes;
 
@@ -12,13 +13,13 @@ internal sealed class ZNodeBatch(Invocation call)
 
     private const int BytesMax = 512 * 1024;
 
-    private readonly List<JsonObject> _operations = [];
+    private readonly List<MultiOp> _operations = [];
     private int _bytes;
 
     /// <summary>Adds an operation, sending the current batch first if it is full.</summary>
     /// <param name="operation">The operation.</param>
     /// <param name="bytes">The approximate size of its path and data.</param>
-    public async Task AddAsync(JsonObject operation, int bytes)
+    public async Task AddAsync(MultiOp operation, int bytes)
     {
         if (_operations.Count == OperationsMax || (_operations.Count > 0 && _bytes + bytes > BytesMax))
         {
@@ -38,11 +39,11 @@ internal sealed class ZNodeBatch(Invocation call)
         }
         try
         {
-            await call.SendAsync(ZNodeApi.Multi(), ApiClient.Json(new JsonObject { ["ops"] = new JsonArray([.. _operations]) }));
+            await call.SendAsync(ZNodeApi.Multi(), ApiClient.Json(new MultiOps(_operations)));
         }
         catch (CliException refusal) when (refusal.FailedOperation is { } failed && failed < _operations.Count)
         {
-            throw new CliException(refusal.ExitCode, $"{refusal.Message} (at {_operations[failed]["path"]})");
+            throw new CliException(refusal.ExitCode, $"{refusal.Message} (at {_operations[failed].Path})");
         }
         _operations.Clear();
         _bytes = 0;

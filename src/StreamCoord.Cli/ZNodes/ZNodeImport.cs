@@ -1,5 +1,6 @@
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Commands;
 using StreamCoord.Cli.Output;
 using StreamCoord.Coordination.Acls;
@@ -54,15 +55,7 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
         string top = SubtreeOwners.TopOf(ZNodeCommands.RequireAbsolute(target)).ToString();
         if (top != target && await call.FindAsync(ZNodeApi.Stat(top)) is null)
         {
-            await _batch.AddAsync(
-                new()
-                {
-                    ["op"] = "create",
-                    ["path"] = top,
-                    ["acl"] = new JsonArray(SourceZNode.OpenAcl, NoOwner),
-                },
-                top.Length
-            );
+            await _batch.AddAsync(new("create", top, Acl: [SourceZNode.OpenAcl, NoOwner]), top.Length);
             await _batch.FlushAsync();
         }
     }
@@ -70,25 +63,13 @@ internal sealed class ZNodeImport(Invocation call, string target, bool overwrite
     private async Task WriteAsync(SourceZNode znode)
     {
         string path = PathOf(znode);
-        var operation = new JsonObject
-        {
-            ["path"] = path,
-            ["data_base64"] = znode.Data is null ? null : Convert.ToBase64String(znode.Data),
-        };
-        if (await IsThereAsync(path))
-        {
-            operation["op"] = "set";
-        }
-        else
+        var operation = new MultiOp("set", path, znode.Data);
+        if (!await IsThereAsync(path))
         {
             _created.Add(path);
-            operation["op"] = "create";
             IReadOnlyList<string> acl = FirstAclOf(znode);
             acl = ParentOf(path) == "/" ? [.. acl.DefaultIfEmpty(SourceZNode.OpenAcl), NoOwner] : acl;
-            if (acl.Count > 0)
-            {
-                operation["acl"] = new JsonArray([.. acl.Select(entry => JsonValue.Create(entry))]);
-            }
+            operation = operation with { Op = "create", Acl = acl is [] ? null : acl };
         }
         await _batch.AddAsync(operation, path.Length + (znode.Data?.Length ?? 0));
     }

@@ -37,7 +37,7 @@ internal sealed class SignInRoutes(ConsoleOptions options)
         var credentials = new Credentials($"{form["user"]}", $"{form["password"]}");
         // The Origin has the browser's scheme even if a proxy has ended TLS.
         bool isHttps = context.Request.Headers.Origin.ToString().StartsWith("https:", StringComparison.Ordinal);
-        await LogInAsync(context, AccessApi.LogIn(), JsonContent.Create(credentials, ApiJson.Default.Credentials), isHttps, form["back"]);
+        await LogInAsync(context, AccessApi.LogIn(), ApiClient.Json(credentials), isHttps, form["back"]);
     }
 
     public async Task NegotiateAsync(HttpContext context)
@@ -106,7 +106,7 @@ internal sealed class SignInRoutes(ConsoleOptions options)
             return;
         }
         context.Response.Cookies.Delete(AttemptCookie, AttemptOptions(scheme));
-        var body = JsonContent.Create(new ProviderCode(code, verifier, ReturnAddress(context, scheme)), ApiJson.Default.ProviderCode);
+        var body = ApiClient.Json(new ProviderCode(code, verifier, ReturnAddress(context, scheme)));
         await LogInAsync(context, AccessApi.LogInWithProvider(), body, scheme == "https", back);
     }
 

@@ -79,12 +79,12 @@ internal static class Format
 
     /// <summary>Reads lines of name=value as the API's list of configurations or headers.</summary>
     /// <exception cref="FormatException">A line has no equals sign.</exception>
-    public static JsonArray ParsePairs(string text) =>
+    public static ConfigBody[] ParsePairs(string text) =>
         [
             .. text.Split('\n', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries)
                 .Select(line =>
                     line.Split('=', 2, StringSplitOptions.TrimEntries) is [var name, var value]
-                        ? new JsonObject { ["name"] = name, ["value"] = value }
+                        ? new ConfigBody(name, value)
                         : throw new FormatException($"'{line}' is not of the form name=value.")
                 ),
         ];

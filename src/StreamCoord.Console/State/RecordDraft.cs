@@ -1,4 +1,6 @@
+using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
 namespace StreamCoord.WebConsole.State;
@@ -50,19 +52,27 @@ internal sealed class RecordDraft
     /// <summary>Returns a line for an import.</summary>
     /// <exception cref="FormatException">A header has no equals sign.</exception>
     public string ToJson() =>
-        new JsonObject
-        {
-            ["key"] = Key.Content.Text.Length == 0 && _original?.Key?.SizeBytes != 0 ? null : Key.Content.Restored,
-            ["value"] = IsTombstone ? null : Value.Content.Restored,
-            ["headers"] = new JsonArray([.. Headers.Split('\n').Where(line => !string.IsNullOrWhiteSpace(line)).Select(HeaderOf)]),
-            ["partition"] = Partition,
-        }.ToJsonString();
+        JsonSerializer.Serialize(
+            new RecordToProduce
+            {
+                Key = Key.Content.Text.Length == 0 && _original?.Key?.SizeBytes != 0 ? null : Key.Content.Restored,
+                Value = IsTombstone ? null : Value.Content.Restored,
+                Headers = [.. Headers.Split('\n').Where(line => !string.IsNullOrWhiteSpace(line)).Select(HeaderOf)],
+                Partition = Partition,
+            },
+            ApiJson.Default.RecordToProduce
+        );
 
     private static string LineOf(HeaderPreview header) => $"{header.Name}={BytesText.Line(header.Value)}".ReplaceLineEndings(" ");
 
     // A line that was not changed keeps its exact bytes.
-    private JsonNode HeaderOf(string line) =>
-        _original?.Headers.FirstOrDefault(header => LineOf(header) == line) is (var name, var value)
-            ? new JsonObject { ["name"] = name, ["value_base64"] = value is null ? null : Convert.ToBase64String(BytesText.Raw(value)) }
-            : Format.ParsePairs(line)[0]!.DeepClone();
+    private HeaderData HeaderOf(string line)
+    {
+        if (_original?.Headers.FirstOrDefault(header => LineOf(header) == line) is (var name, var value))
+        {
+            return new(name, ValueBase64: value is null ? null : BytesText.Raw(value));
+        }
+        ConfigBody typed = Format.ParsePairs(line)[0];
+        return new(typed.Name!, typed.Value);
+    }
 }

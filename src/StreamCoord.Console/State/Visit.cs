@@ -26,11 +26,13 @@ internal sealed class Visit(ConsoleOptions options, AuthenticationStateProvider 
         _api ??= new BrowserClient(options, browser);
     }
 
-    public Task<JsonNode> SendAsync(ApiRoute route, JsonNode? body = null) =>
-        Api.SendAsync(route, body is null ? null : ApiClient.Json(body), CancellationToken.None);
+    public Task SendAsync(ApiRoute route) => Api.SendAsync(route, CancellationToken.None);
 
-    public Task<T> SendAsync<T>(ApiRoute<T> route, JsonNode? body = null) =>
-        Api.SendAsync(route, body is null ? null : ApiClient.Json(body), CancellationToken.None);
+    public Task SendAsync<TBody>(ApiRoute route, TBody body) => Api.SendAsync(route, ApiClient.Json(body), CancellationToken.None);
+
+    public Task<T> SendAsync<T>(ApiRoute<T> route) => Api.SendAsync(route, CancellationToken.None);
+
+    public Task<T> SendAsync<T, TBody>(ApiRoute<T> route, TBody body) => Api.SendAsync(route, ApiClient.Json(body), CancellationToken.None);
 
     public void Dispose() => _api?.Dispose();
 }

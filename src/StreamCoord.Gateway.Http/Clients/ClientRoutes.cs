@@ -1,4 +1,5 @@
 using Microsoft.AspNetCore.Routing;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Clients;
@@ -33,7 +34,7 @@ internal static class ClientRoutes
             SubscriptionResource.PutAsync,
             Tag,
             "Create or replace a subscription",
-            [.. change, new ApiBody(["application/json"], "metrics (prefixes, or *), interval_ms, match (NAME=EXPRESSION).")]
+            [.. change, ApiBody.Of<MetricsSubscription>("metrics are prefixes or *, and match has NAME=EXPRESSION.")]
         );
         routes.Map("DELETE", Subscription, SubscriptionResource.DeleteAsync, Tag, "Delete a subscription", change);
     }

@@ -23,7 +23,7 @@ internal static class SubscriptionResource
 
     public static async Task PutAsync(HttpContext context)
     {
-        MetricsSubscription body = await JsonBody.ReadAsync(context, ApiJson.Default.MetricsSubscription);
+        MetricsSubscription body = await JsonBody.ReadAsync<MetricsSubscription>(context);
         if (Join(body.Metrics) is not { } metrics)
         {
             throw new RequestException(GatewayErrors.InvalidRequest("Specify metrics, with at least one prefix of metric names or *."));

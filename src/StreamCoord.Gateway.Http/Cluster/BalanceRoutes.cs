@@ -32,8 +32,8 @@ internal static class BalanceRoutes
             "/v1/balance:configure",
             ConfigureAsync,
             "Set the mode or the throttle",
-            new ApiParameter("mode", "query", "off, on-join or continuous."),
-            new ApiParameter("bytes_per_second", "query", "The throttle per silo; 0 for none.")
+            new ApiParameter("mode", ParameterKind.Text, "off, on-join or continuous."),
+            new ApiParameter("bytes_per_second", ParameterKind.Number, "The throttle per silo; 0 for none.")
         );
         MapChange("POST", "/v1/balance:pause", (_, balancer) => balancer.PauseAsync(cancelsMoves: false), "Start no further moves");
         MapChange(

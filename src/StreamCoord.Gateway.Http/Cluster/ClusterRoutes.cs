@@ -1,5 +1,7 @@
+using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
 
@@ -17,7 +19,7 @@ internal static class ClusterRoutes
     private static readonly ApiAnswer Drained = new(
         StatusCodes.Status200OK,
         Json,
-        "broker_id, partitions_left. At 0, stop the broker, then call again to remove it from the znode tree's node list."
+        "When partitions_left is 0, stop the broker, then call again to remove it from the znode tree's node list."
     );
     private static readonly ApiAnswer Altered = new(StatusCodes.Status204NoContent, null, "Changed. 40002 for a static broker option.");
 
@@ -83,7 +85,7 @@ internal static class ClusterRoutes
             "Brokers",
             "Move all replicas off a broker; repeat to see progress",
             new ClusterNeeds(AclOperation.Alter),
-            new ApiParameter("lower_replication", "query", "true to drop the replicas that no other broker can take."),
+            new ApiParameter("lower_replication", ParameterKind.Flag, "true to drop the replicas that no other broker can take."),
             Drained
         );
         routes.MapModel(
@@ -108,7 +110,7 @@ internal static class ClusterRoutes
             "Brokers",
             "Change log levels until the broker restarts",
             new ClusterNeeds(AclOperation.AlterConfigs),
-            new ApiBody(["application/json"], "levels {logger: level, or null for the configured one}."),
+            ApiBody.Of<LoggerChanges>("null restores the configured level."),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "In effect.")
         );
     }
@@ -116,7 +118,6 @@ internal static class ClusterRoutes
     private static void MapConfigs(IEndpointRouteBuilder routes)
     {
         BrokerConfigResource configs = routes.ServiceProvider.GetRequiredService<BrokerConfigResource>();
-        var change = new ApiBody([Json], "value, or data [{name, value, operation}].");
         routes.MapModel(
             "GET",
             Cluster + "/brokers/-/configs",
@@ -141,7 +142,7 @@ internal static class ClusterRoutes
             "Brokers",
             "Change broker configs",
             new ClusterNeeds(AclOperation.AlterConfigs),
-            change,
+            ApiBody.Of<AlterConfigsBody>(),
             Altered
         );
         routes.MapModel(
@@ -159,7 +160,7 @@ internal static class ClusterRoutes
             "Brokers",
             "Set a broker config",
             new ClusterNeeds(AclOperation.AlterConfigs),
-            change,
+            ApiBody.Of<ConfigValueBody>(),
             Altered
         );
         routes.Map(
@@ -186,7 +187,7 @@ internal static class ClusterRoutes
             "Brokers",
             "Change cluster-wide configs",
             new ClusterNeeds(AclOperation.AlterConfigs),
-            change,
+            ApiBody.Of<AlterConfigsBody>(),
             Altered
         );
         routes.MapModel(
@@ -204,7 +205,7 @@ internal static class ClusterRoutes
             "Brokers",
             "Set a cluster-wide config",
             new ClusterNeeds(AclOperation.AlterConfigs),
-            change,
+            ApiBody.Of<ConfigValueBody>(),
             Altered
         );
         routes.Map(
@@ -229,12 +230,7 @@ internal static class ClusterRoutes
             _ => quorum.GetAsync(),
             "Brokers",
             "Describe the quorum; 404 if there is none, 503 without a majority",
-            new ClusterNeeds(AclOperation.Describe),
-            new ApiAnswer(
-                StatusCodes.Status200OK,
-                Json,
-                "term, commit_index, members: [{broker_id, address, is_voter, is_leader, is_alive, is_disk_failing}]."
-            )
+            new ClusterNeeds(AclOperation.Describe)
         );
         routes.MapModel("PUT", Voter, quorum.PutAsync, "Brokers", "Make a running silo a voter", alter, changed);
         routes.MapModel("DELETE", Voter, quorum.DeleteAsync, "Brokers", "Make a silo an observer, or remove a stopped one", alter, changed);
@@ -283,11 +279,11 @@ internal static class ClusterRoutes
             context => context.Create<SeriesResource>().GetAsync(context),
             "Figures",
             "Get the cluster's rates and size over time",
-            new ApiParameter("topic", "query", "Those of this topic instead."),
-            new ApiParameter("group", "query", "The lag of this group instead, or the depth and rates of this queue."),
-            new ApiParameter("mirror", "query", "The lag and rates of this mirror instead."),
-            new ApiParameter("tier", "query", "true for the local, remote and pending bytes of all tiered topics instead."),
-            new ApiParameter("range", "query", "hour (the default) in steps of 10 seconds, or week in steps of 5 minutes.")
+            new ApiParameter("topic", ParameterKind.Text, "Those of this topic instead."),
+            new ApiParameter("group", ParameterKind.Text, "The lag of this group instead, or the depth and rates of this queue."),
+            new ApiParameter("mirror", ParameterKind.Text, "The lag and rates of this mirror instead."),
+            new ApiParameter("tier", ParameterKind.Flag, "true for the local, remote and pending bytes of all tiered topics instead."),
+            new ApiParameter("range", ParameterKind.Text, "hour (the default) in steps of 10 seconds, or week in steps of 5 minutes.")
         );
     }
 
@@ -315,7 +311,7 @@ internal static class ClusterRoutes
                 StatusCodes.Status200OK,
                 "application/json",
                 "The AdminServer's fields, command and a null error. 501 if unsupported, 404 if unknown."
-            )
+            ).Of<JsonObject>()
         );
         foreach (string name in routes.ServiceProvider.GetRequiredService<IServerCommands>().ChangingNames)
         {
@@ -326,7 +322,7 @@ internal static class ClusterRoutes
                 "Commands",
                 "Run a mutating AdminServer command",
                 new ClusterNeeds(AclOperation.Alter),
-                new ApiAnswer(StatusCodes.Status200OK, "application/json", "command and a null error.")
+                new ApiAnswer(StatusCodes.Status200OK, "application/json", "command and a null error.").Of<JsonObject>()
             );
         }
     }

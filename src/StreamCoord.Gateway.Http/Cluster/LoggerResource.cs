@@ -21,7 +21,7 @@ internal sealed class LoggerResource(ILogLevels levels)
 
     public async Task PatchAsync(HttpContext context)
     {
-        LoggerChanges body = await JsonBody.ReadAsync(context, ApiJson.Default.LoggerChanges);
+        LoggerChanges body = await JsonBody.ReadAsync<LoggerChanges>(context);
         ConfigChange[] changes = body.Levels is { Count: > 0 } wanted
             ? [.. wanted.Select(level => new ConfigChange(level.Key, level.Value))]
             : throw new RequestException(GatewayErrors.InvalidRequest("Specify levels, with the name of at least one logger."));

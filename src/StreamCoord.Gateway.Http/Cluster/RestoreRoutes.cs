@@ -17,7 +17,7 @@ internal static class RestoreRoutes
     {
         // As for a mirror: the batches bypass the topic's checks, and name their own offsets and producers.
         var alter = new ClusterNeeds(AclOperation.Alter);
-        var topicId = new ApiParameter("topic_id", "query", "The topic_id of the restore. Required.");
+        var topicId = new ApiParameter("topic_id", ParameterKind.Text, "The topic_id of the restore. Required.");
         var done = new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed. The request can be repeated.");
         routes.MapModel("GET", Restore, DescribeAsync, Tag, "Get the progress of a topic's unfinished restore", alter);
         routes.MapModel(
@@ -27,10 +27,8 @@ internal static class RestoreRoutes
             Tag,
             "Create a read-only topic to restore into, or resume its restore",
             alter,
-            new ApiBody(
-                ["application/json"],
-                "id (40 hexadecimal digits that identify the source), partitions, configs, size_bytes, "
-                    + "source_topic and source_acls (the data of its ACL znodes)."
+            ApiBody.Of<TopicRestoreStart>(
+                "id is 40 hexadecimal digits that identify the source, and source_acls the data of its ACL znodes."
             )
         );
         routes.Map(
@@ -41,7 +39,7 @@ internal static class RestoreRoutes
             "Append a backup's batches at their own offsets",
             alter,
             topicId,
-            new ApiParameter("from", "query", "The offset that the partition must have reached. Required."),
+            new ApiParameter("from", ParameterKind.Number, "The offset that the partition must have reached. Required."),
             new ApiBody(["application/octet-stream"], "Whole record batches. Those that the partition has are skipped."),
             done
         );
@@ -53,7 +51,7 @@ internal static class RestoreRoutes
             "End a restored topic's open transactions, and make it writable",
             alter,
             topicId,
-            new ApiBody(["application/json"], "starts and ends with an offset for each partition, and committed_producers."),
+            ApiBody.Of<TopicRestoreFinish>("starts and ends have an offset for each partition."),
             done
         );
     }
@@ -64,7 +62,7 @@ internal static class RestoreRoutes
     private static async Task<TopicRestoreStatus> BeginAsync(HttpContext context)
     {
         string topic = RequestParameters.WritableTopic(context);
-        TopicRestoreStart body = await JsonBody.ReadAsync(context, ApiJson.Default.TopicRestoreStart);
+        TopicRestoreStart body = await JsonBody.ReadAsync<TopicRestoreStart>(context);
         // So bounded, it can be multiplied by any replication factor.
         long sizeBytes = Math.Clamp(body.SizeBytes, 0, long.MaxValue / short.MaxValue);
         return RestoreMark.IsId(body.Id)
@@ -98,7 +96,7 @@ internal static class RestoreRoutes
     private static async Task FinishAsync(HttpContext context)
     {
         (string topic, TopicId topicId) = (RequestParameters.WritableTopic(context), TopicIdOf(context));
-        TopicRestoreFinish body = await JsonBody.ReadAsync(context, ApiJson.Default.TopicRestoreFinish);
+        TopicRestoreFinish body = await JsonBody.ReadAsync<TopicRestoreFinish>(context);
         if (
             body is not { Starts: { } starts, Ends: { } ends }
             || starts.Count != ends.Count

@@ -16,7 +16,7 @@ internal static class Routes
 
     public static readonly ApiAnswer Ok = new(StatusCodes.Status200OK, "application/json", "The resource.");
 
-    /// <summary>Maps one method and path.</summary>
+    /// <summary>Maps one method and path. The metadata must declare its response, its query parameters and its body.</summary>
     public static void Map(
         this IEndpointRouteBuilder routes,
         string method,
@@ -25,7 +25,12 @@ internal static class Routes
         string tag,
         string summary,
         params object[] metadata
-    ) => routes.MapMethods(pattern, [method], handler).WithTags(tag).WithSummary(summary).WithMetadata([.. metadata, handler.Method]);
+    ) =>
+        routes
+            .MapMethods(pattern, [method], UnknownNames.Guard(handler, metadata))
+            .WithTags(tag)
+            .WithSummary(summary)
+            .WithMetadata([.. metadata, handler.Method]);
 
     /// <summary>Maps a route that returns a model of <see cref="ApiJson"/>. The handler may set a status other than 200.</summary>
     public static void MapModel<T>(
@@ -43,11 +48,11 @@ internal static class Routes
             async context => await JsonReply.WriteModelAsync(context, await handler(context)),
             tag,
             summary,
-            metadata.OfType<ApiAnswer>().Any() ? metadata : [.. metadata, Ok]
+            [.. metadata.Where(each => each is not ApiAnswer), (metadata.OfType<ApiAnswer>().LastOrDefault() ?? Ok).Of<T>()]
         );
 
     /// <summary>
-    /// Maps a route that identifies its caller, has a schema in OpenAPI and can be part of <c>/v1/live</c>. The query must be cheap enough
+    /// Maps a route that identifies its caller and can be part of <c>/v1/live</c>. The query must be cheap enough
     /// to run every second, and must check the rights that its metadata does not declare.
     /// </summary>
     public static void MapQuery<T>(
@@ -57,15 +62,7 @@ internal static class Routes
         string tag,
         string summary,
         params object[] metadata
-    ) =>
-        routes.MapModel(
-            "GET",
-            pattern,
-            query,
-            tag,
-            summary,
-            [.. metadata, new CallerNeeded(), new LivePart(), Ok with { Model = typeof(T) }]
-        );
+    ) => routes.MapModel("GET", pattern, query, tag, summary, [.. metadata, new CallerNeeded(), new LivePart()]);
 
     public static void MapLive(this IEndpointRouteBuilder routes) =>
         routes.Map(
@@ -75,7 +72,7 @@ internal static class Routes
             "Live updates",
             "Follow several routes in one event stream",
             new CallerNeeded(),
-            new ApiParameter("part", "query", "Path and query of a route that has a response schema in OpenAPI. Repeat up to 32 times."),
+            new ApiParameter("part", ParameterKind.Texts, "Path and query of a GET route with figures or a list. Repeat up to 32 times."),
             new ApiAnswer(
                 StatusCodes.Status200OK,
                 "text/event-stream",

@@ -30,8 +30,8 @@ internal static class ExplanationRoutes
         object[] list =
         [
             Describe,
-            new ApiParameter("kind", "query", "Only this kind of subject, such as topic or session."),
-            new ApiParameter("except", "query", "Not this kind of subject."),
+            new ApiParameter("kind", ParameterKind.Text, "Only this kind of subject, such as topic or session."),
+            new ApiParameter("except", ParameterKind.Text, "Not this kind of subject."),
             .. ListQuery.Parameters,
         ];
         routes.MapQuery(
@@ -79,12 +79,12 @@ internal static class ExplanationRoutes
             Audit,
             "Explain whether ACLs allow an operation",
             Describe,
-            new ApiParameter("user", "query", "The user's name."),
-            new ApiParameter("operation", "query", "Default: READ."),
-            new ApiParameter("resource_type", "query", "Default: TOPIC."),
-            new ApiParameter("resource_name", "query", "Not needed for the cluster."),
-            new ApiParameter("host", "query", "The client's address. Default: only ACLs for all hosts apply."),
-            new ApiParameter("roles", "query", "The roles in the user's token, separated by commas.")
+            new ApiParameter("user", ParameterKind.Text, "The user's name."),
+            new ApiParameter("operation", ParameterKind.Text, "Default: READ."),
+            new ApiParameter("resource_type", ParameterKind.Text, "Default: TOPIC."),
+            new ApiParameter("resource_name", ParameterKind.Text, "Not needed for the cluster."),
+            new ApiParameter("host", ParameterKind.Text, "The client's address. Default: only ACLs for all hosts apply."),
+            new ApiParameter("roles", ParameterKind.Text, "The roles in the user's token, separated by commas.")
         );
     }
 }

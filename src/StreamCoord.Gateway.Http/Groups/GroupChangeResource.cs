@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Groups;
 using StreamCoord.Security;
 
@@ -11,8 +12,8 @@ internal sealed class GroupChangeResource(IGrainFactory grains)
     /// <summary>Durably sets a group's committed offsets. Validates all partitions first. Fails if the group has members.</summary>
     public async Task SetOffsetsAsync(HttpContext context)
     {
-        GroupOffsetsBody body = await JsonBody.ReadAsync(context, GroupRequestJson.Default.GroupOffsetsBody);
-        OffsetToCommit[] offsets = [.. (body.Offsets ?? []).Select(offset => Check(context, offset))];
+        GroupOffsetsBody body = await JsonBody.ReadAsync<GroupOffsetsBody>(context);
+        OffsetToCommit[] offsets = [.. body.Offsets.Select(offset => Check(context, offset))];
         if (offsets.Length == 0)
         {
             throw new RequestException(
@@ -40,7 +41,7 @@ internal sealed class GroupChangeResource(IGrainFactory grains)
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private static OffsetToCommit Check(HttpContext context, GroupOffsetBody offset)
+    private static OffsetToCommit Check(HttpContext context, PartitionOffset offset)
     {
         if (offset is not { Topic: { Length: > 0 } topic, Partition: >= 0 and { } partition, Offset: >= 0 and { } next })
         {

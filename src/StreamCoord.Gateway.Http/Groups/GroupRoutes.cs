@@ -1,5 +1,7 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.V2;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Groups;
@@ -7,7 +9,6 @@ namespace StreamCoord.Gateway.Http.Groups;
 /// <summary>The routes of consumer groups, their members and their lag.</summary>
 internal static class GroupRoutes
 {
-    private const string Json = "application/json";
     private const string Cluster = "/v3/clusters/{cluster}";
     private const string Group = Cluster + "/consumer-groups/{group}";
 
@@ -22,6 +23,7 @@ internal static class GroupRoutes
     public static void MapGroupRoutes(this IEndpointRouteBuilder routes)
     {
         MapGroups(routes);
+        MapConsumers(routes);
         MapChanges(routes);
         MapFigures(routes);
         MapStuckRecords(routes);
@@ -91,6 +93,62 @@ internal static class GroupRoutes
         );
     }
 
+    private static void MapConsumers(IEndpointRouteBuilder routes)
+    {
+        const string Consumer = "/v1/groups/{group}/consumers/{instance}";
+        const string Tag = "Consumers";
+        GroupConsumerResource consumers = routes.ServiceProvider.GetRequiredService<GroupConsumerResource>();
+        var member = new GroupNeeds(AclOperation.Read);
+        var done = new ApiAnswer(StatusCodes.Status204NoContent, null, "Done.");
+        routes.MapModel(
+            "PUT",
+            Consumer,
+            consumers.PutAsync,
+            Tag,
+            "Join a group, in place of any consumer with this name",
+            member,
+            ApiBody.Of<ConsumerCreation>("from is earliest (the default) or latest. It applies where the group has no offset.")
+        );
+        routes.Map(
+            "POST",
+            $"{Consumer}/poll",
+            consumers.PollAsync,
+            Tag,
+            "Get the records after the last commit",
+            member,
+            RecordTransfer.Out,
+            new ApiParameter("wait_ms", ParameterKind.Number, "How long to wait for a record: up to 30000, default 10000."),
+            new ApiParameter("limit", ParameterKind.Number, "The most records: 1 to 100000, default 500."),
+            new ApiParameter("max_bytes", ParameterKind.Number, "Approximate limit, default 1048576. At least one record is returned."),
+            Records.RecordDecoder.Parameter,
+            Records.RecordFormats.KeyParameter,
+            Records.RecordFormats.ValueParameter,
+            Routes.Ok.Of<PolledRecords>()
+        );
+        routes.Map(
+            "POST",
+            $"{Consumer}/commit",
+            consumers.CommitAsync,
+            Tag,
+            "Commit the records of the last poll",
+            member,
+            ApiBody.Of<PollReceipt>(),
+            done with
+            {
+                Description = "Committed. 409 if the records will be delivered again.",
+            }
+        );
+        routes.Map(
+            "DELETE",
+            Consumer,
+            routes.ServiceProvider.GetRequiredService<V2ConsumerResource>().DeleteAsync,
+            Tag,
+            "Leave the group",
+            member,
+            done
+        );
+    }
+
     private static void MapChanges(IEndpointRouteBuilder routes)
     {
         GroupChangeResource changes = routes.ServiceProvider.GetRequiredService<GroupChangeResource>();
@@ -101,7 +159,7 @@ internal static class GroupRoutes
             "Consumer groups",
             "Set an empty group's offsets",
             new GroupNeeds(AclOperation.Read),
-            new ApiBody([Json], "offsets [{topic, partition, offset}]: the next ones to read."),
+            ApiBody.Of<GroupOffsetsBody>("The next ones to read."),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
         );
         routes.Map(
@@ -132,8 +190,8 @@ internal static class GroupRoutes
             "Make a running consumer skip a stuck record",
             new GroupNeeds(AclOperation.Read),
             new TopicNeeds(AclOperation.Read),
-            new ApiParameter("partition", "query", "The record's partition. Required."),
-            new ApiParameter("offset", "query", "Its offset. Required."),
+            new ApiParameter("partition", ParameterKind.Number, "The record's partition. Required."),
+            new ApiParameter("offset", ParameterKind.Number, "Its offset. Required."),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
         );
     }
@@ -146,7 +204,7 @@ internal static class GroupRoutes
             GroupFiguresResource.ListAsync,
             "Figures",
             "List groups with their lag",
-            [new ApiParameter("topic", "query", "Only groups with committed offsets in this topic."), .. ListQuery.Parameters]
+            [new ApiParameter("topic", ParameterKind.Text, "Only groups with committed offsets in this topic."), .. ListQuery.Parameters]
         );
         routes.MapQuery(
             "/v1/groups/{group}",
@@ -189,13 +247,13 @@ internal static class GroupRoutes
             "Figures",
             "Preview an offset reset",
             describe,
-            new ApiParameter("to", "query", "earliest, latest or milliseconds since 1970. Required without offset."),
-            new ApiParameter("offset", "query", "An offset, which is limited to those of each partition."),
-            new ApiParameter("partition", "query", "Only this partition."),
+            new ApiParameter("to", ParameterKind.Text, "earliest, latest or milliseconds since 1970. Required without offset."),
+            new ApiParameter("offset", ParameterKind.Number, "An offset, which is limited to those of each partition."),
+            new ApiParameter("partition", ParameterKind.Number, "Only this partition."),
             Records.RecordDecoder.Parameter,
             Records.RecordFormats.KeyParameter,
             Records.RecordFormats.ValueParameter,
-            new ApiParameter("topic", "query", "Default: the topics in which the group has committed offsets.")
+            new ApiParameter("topic", ParameterKind.Text, "Default: the topics in which the group has committed offsets.")
         );
     }
 }

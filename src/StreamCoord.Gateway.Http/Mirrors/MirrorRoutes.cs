@@ -18,12 +18,7 @@ internal static class MirrorRoutes
         var describe = new ClusterNeeds(AclOperation.Describe);
         // A check needs this too, because it makes the silo connect to an address of the caller's choice.
         var alter = new ClusterNeeds(AclOperation.Alter);
-        var body = new ApiBody(
-            ["application/json"],
-            "source (bootstrap_servers, tls, ca_certificate, certificate, key, sasl_mechanism, user, password, "
-                + "and the sasl_kerberos_* or sasl_oauthbearer_* settings), "
-                + "topics, excluded_topics, znodes, groups, acls, bytes_per_second and paused."
-        );
+        var body = ApiBody.Of<MirrorDefinition>();
         routes.MapQuery("/v1/mirrors", ListAsync, Tag, "List the mirrors", describe);
         routes.MapQuery(Mirror, context => RunAsync(context, new(MirrorAction.Describe)), Tag, "Get a mirror's lag and problems", describe);
         routes.MapModel("POST", "/v1/mirrors:check", CheckAsync, Tag, "List what a mirror would and would not copy", alter, body);
@@ -48,10 +43,8 @@ internal static class MirrorRoutes
             Tag,
             "Copy committed records to another Kafka cluster, for about a second",
             alter,
-            new ApiBody(
-                ["application/json"],
-                "target (like a mirror's source), target_topic, and from and to with an offset for each partition. "
-                    + "Repeat it with the response's next as from, and its to and topic_id, until they are equal or it has a problem."
+            ApiBody.Of<TopicPush>(
+                "Repeat it with the response's next as from, and its to and topic_id, until they are equal or it has a problem."
             )
         );
 
@@ -63,8 +56,8 @@ internal static class MirrorRoutes
                 Tag,
                 summary,
                 alter,
-                new ApiParameter("topic", "query", "Only this topic. Can be repeated."),
-                new ApiParameter("timeout_ms", "query", "How long to wait. Default 30,000.")
+                new ApiParameter("topic", ParameterKind.Texts, "Only this topic. Can be repeated."),
+                new ApiParameter("timeout_ms", ParameterKind.Number, "How long to wait. Default 30,000.")
             );
     }
 
@@ -76,7 +69,7 @@ internal static class MirrorRoutes
 
     private static async Task<MirrorCheckResult> CheckAsync(HttpContext context)
     {
-        MirrorDefinition body = await JsonBody.ReadAsync(context, ApiJson.Default.MirrorDefinition);
+        MirrorDefinition body = await JsonBody.ReadAsync<MirrorDefinition>(context);
         MirrorSource source = MirrorModels.Of(body.Source)
             ?? throw new RequestException(GatewayErrors.InvalidRequest("The body needs 'source', with 'bootstrap_servers'."));
         return MirrorModels.Of(
@@ -90,7 +83,7 @@ internal static class MirrorRoutes
     {
         string topic = RequestParameters.Topic(context);
         context.RequireTopic(AclOperation.Read, topic);
-        TopicPush body = await JsonBody.ReadAsync(context, ApiJson.Default.TopicPush);
+        TopicPush body = await JsonBody.ReadAsync<TopicPush>(context);
         MirrorSource target = MirrorModels.Of(body.Target)
             ?? throw new RequestException(GatewayErrors.InvalidRequest("The body needs 'target', with 'bootstrap_servers'."));
         var request = new PushRequest(
@@ -112,7 +105,7 @@ internal static class MirrorRoutes
 
     private static async Task<MirrorDetail> DefineAsync(HttpContext context, MirrorAction action)
     {
-        MirrorDefinition body = await JsonBody.ReadAsync(context, ApiJson.Default.MirrorDefinition);
+        MirrorDefinition body = await JsonBody.ReadAsync<MirrorDefinition>(context);
         return await RunAsync(context, new(action, MirrorModels.Of(body.Source), MirrorModels.SettingsOf(body)));
     }
 

@@ -12,7 +12,7 @@ internal static class JobBodies
     /// <summary>Reads a selection, which must say what it selects, so that a forgotten field does not purge everything.</summary>
     public static async Task<JobSelection> ReadSelectionAsync(HttpContext context, bool hasReasons)
     {
-        JobSelection selection = await JsonBody.ReadAsync(context, ApiJson.Default.JobSelection);
+        JobSelection selection = await JsonBody.ReadAsync<JobSelection>(context);
         return selection switch
         {
             { Ids: { Count: > 0 and <= IdsMax }, Reason: null, All: false } or { Ids: null, Reason: null, All: true } => selection,

@@ -14,9 +14,9 @@ internal sealed class JobPages(IShareJobs jobs, TimeProvider time)
 
     public static ApiParameter[] Parameters =>
         [
-            new("limit", "query", "The most jobs to list: 1 to 1000, default 50."),
-            new("cursor", "query", "The 'next' of the previous page."),
-            new("value_bytes", "query", "How much of each key and value to show: up to 4096."),
+            new("limit", ParameterKind.Number, "The most jobs to list: 1 to 1000, default 50."),
+            new("cursor", ParameterKind.Text, "The 'next' of the previous page."),
+            new("value_bytes", ParameterKind.Number, "How much of each key and value to show: up to 4096."),
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,

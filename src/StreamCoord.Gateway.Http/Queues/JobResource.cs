@@ -55,7 +55,7 @@ internal sealed class JobResource(IGrainFactory grains)
 
     public async Task AnswerAsync(HttpContext context, AcknowledgeType type)
     {
-        JobAnswer answer = await JsonBody.ReadAsync(context, ApiJson.Default.JobAnswer);
+        JobAnswer answer = await JsonBody.ReadAsync<JobAnswer>(context);
         if (answer.Receipt?.Split(':', 2) is not [var memberId, var id] || JobId.TryParse(id) is not (var partition, var offset))
         {
             throw new RequestException(GatewayErrors.InvalidRequest("'receipt' must be the receipt that came with the job."));

@@ -33,7 +33,7 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
 
     public async Task<QueueDetail> CreateAsync(HttpContext context)
     {
-        QueueCreation wanted = await JsonBody.ReadAsync(context, ApiJson.Default.QueueCreation);
+        QueueCreation wanted = await JsonBody.ReadAsync<QueueCreation>(context);
         if (wanted is not { Name.Length: > 0, Topic.Length: > 0 } || wanted.Configs?.Values.Any(value => value is null) == true)
         {
             throw new RequestException(GatewayErrors.InvalidRequest("The body needs 'name' and 'topic', and a value for each config."));
@@ -121,7 +121,7 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
 
     public async Task ConfigureAsync(HttpContext context)
     {
-        IReadOnlyDictionary<string, string?> configs = (await JsonBody.ReadAsync(context, ApiJson.Default.QueueChanges)).Configs
+        IReadOnlyDictionary<string, string?> configs = (await JsonBody.ReadAsync<QueueChanges>(context)).Configs
             ?? throw new RequestException(GatewayErrors.InvalidRequest("The body needs 'configs', an object of names and values."));
         GroupConfigReply reply = await grains
             .GetGrain<IGroupConfigGrain>(RequestParameters.Group(context))

@@ -10,7 +10,6 @@ namespace StreamCoord.Gateway.Http.Queues;
 internal static class QueueRoutes
 {
     private const string Tag = "Work queues";
-    private const string Json = "application/json";
     private const string Queue = "/v1/queues/{group}";
 
     private static readonly GroupNeeds Describes = new(AclOperation.Describe);
@@ -29,7 +28,7 @@ internal static class QueueRoutes
             Tag,
             "Create a queue that loses no job",
             new CallerNeeded(),
-            new ApiBody([Json], "name and topic; optionally partitions, replication_factor, configs {name: value} and adopt.")
+            ApiBody.Of<QueueCreation>("name and topic are required.")
         );
         routes.Map(
             "DELETE",
@@ -61,7 +60,7 @@ internal static class QueueRoutes
             Tag,
             "Configure a share group",
             new GroupNeeds(AclOperation.AlterConfigs),
-            new ApiBody([Json], "configs {name: value}: null restores the default."),
+            ApiBody.Of<QueueChanges>("null restores a default."),
             Done
         );
         routes.Map(
@@ -72,7 +71,7 @@ internal static class QueueRoutes
             "Reset a share group without members",
             Reads,
             new TopicNeeds(AclOperation.Read),
-            new ApiParameter("to", "query", "earliest, latest or milliseconds since 1970."),
+            new ApiParameter("to", ParameterKind.Text, "earliest, latest or milliseconds since 1970."),
             Done
         );
         routes.MapModel(
@@ -83,15 +82,11 @@ internal static class QueueRoutes
             "Lock records as jobs",
             Reads,
             new TopicNeeds(AclOperation.Read),
-            new ApiParameter("limit", "query", "The most jobs to take: 1 to 1000, default 1."),
-            new ApiParameter("wait_ms", "query", "How long to wait for a job: up to 20000, default 0."),
+            new ApiParameter("limit", ParameterKind.Number, "The most jobs to take: 1 to 1000, default 1."),
+            new ApiParameter("wait_ms", ParameterKind.Number, "How long to wait for a job: up to 20000, default 0."),
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
-            RecordFormats.ValueParameter,
-            Routes.Ok with
-            {
-                Model = typeof(TakenJobs),
-            }
+            RecordFormats.ValueParameter
         );
         MapAnswer(routes, "complete", AcknowledgeType.Accept, "Finish a job");
         MapAnswer(routes, "retry", AcknowledgeType.Release, "Let a job be delivered again");
@@ -103,13 +98,13 @@ internal static class QueueRoutes
 
     private static void MapJobs(IEndpointRouteBuilder routes)
     {
-        var selection = new ApiBody([Json], "ids, or all: true.");
+        ApiBody selection = ApiBody.Of<JobSelection>("ids, or all: true.");
         routes.MapQuery(
             Queue + "/jobs",
             context => Jobs(context).ListAsync(context),
             Tag,
             "List unfinished jobs, without locking them",
-            [Describes, new ApiParameter("state", "query", "all (the default), ready, waiting or held."), .. JobPages.Parameters]
+            [Describes, new ApiParameter("state", ParameterKind.Text, "all (the default), ready, waiting or held."), .. JobPages.Parameters]
         );
         routes.MapModel(
             "POST",
@@ -135,8 +130,8 @@ internal static class QueueRoutes
 
     private static void MapDeadLetters(IEndpointRouteBuilder routes)
     {
-        var selection = new ApiBody([Json], "ids, reason, or all: true.");
-        var reason = new ApiParameter("reason", "query", "Only those with this text in their reason, ignoring case.");
+        ApiBody selection = ApiBody.Of<JobSelection>("One of the three.");
+        var reason = new ApiParameter("reason", ParameterKind.Text, "Only those with this text in their reason, ignoring case.");
         routes.MapQuery(
             Queue + "/dead",
             context => Letters(context).ListAsync(context),
@@ -192,7 +187,7 @@ internal static class QueueRoutes
             Tag,
             summary,
             Reads,
-            new ApiBody([Json], "receipt; optionally delay_ms for a retry, and reason."),
+            ApiBody.Of<JobAnswer>("receipt is required. delay_ms is for a retry."),
             Done
         );
 }

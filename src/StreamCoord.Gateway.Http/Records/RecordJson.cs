@@ -5,7 +5,7 @@ using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
 
-/// <summary>Writes records in the /v1 format: valid UTF-8 as text, other bytes as base64, null as null.</summary>
+/// <summary>Streams records as <see cref="Api.Models.WholeRecord"/>, without creating that model for each.</summary>
 internal static class RecordJson
 {
     /// <summary>
@@ -15,6 +15,17 @@ internal static class RecordJson
 
     public static void Write(Utf8JsonWriter writer, int partition, scoped in RecordView record, string? transaction = null) =>
         Write(writer, partition, record.Offset, record.TimestampMs, record.Key, record.Value, record.Headers, transaction: transaction);
+
+    /// <summary>Writes a committed record with the name of its topic.</summary>
+    public static void Write(Utf8JsonWriter writer, TopicPartition partition, scoped in RecordView record, RecordDecoder? decoder)
+    {
+        WriteStart(writer, partition.Partition, record.Offset, record.TimestampMs);
+        writer.WriteString("topic", partition.Topic);
+        WriteBytes(writer, "key", "key_base64", record.Key);
+        WriteBytes(writer, "value", "value_base64", record.Value);
+        decoder?.Write(writer, partition.Topic, record.Key, record.Value, record.Headers);
+        WriteEnd(writer, record.Headers);
+    }
 
     public static void Write(
         Utf8JsonWriter writer,

@@ -18,7 +18,7 @@ internal static class RecordRoutes
     private static readonly TopicNeeds Read = new(AclOperation.Read);
     public static readonly ApiParameter ValueBytes = new(
         "value_bytes",
-        "query",
+        ParameterKind.Number,
         "Bytes to return of each key and value: 0 to 4096 (the default)."
     );
 
@@ -29,6 +29,7 @@ internal static class RecordRoutes
         services.AddSingleton<RecordStreamResource>();
         services.AddSingleton<RecordImportResource>();
         services.AddSingleton<RecordDeletionResource>();
+        services.AddSingleton<RecordWriteResource>();
         services.AddSingleton<ProduceResource>();
         services.AddSingleton<ProduceBatchResource>();
         services.AddSingleton<RangeReader>();
@@ -58,15 +59,19 @@ internal static class RecordRoutes
             Tag,
             "Read a page of records",
             new TopicNeeds(AclOperation.Read),
-            new ApiParameter("offset", "query", "Start offset: a number, 'earliest' (default) or 'latest'."),
-            new ApiParameter("max_bytes", "query", "Approximate limit: 1 to 16777216, default 1048576. At least one batch is read."),
-            new ApiParameter("max_wait_ms", "query", "Time to wait for records: 0 (default) to 30000."),
+            new ApiParameter("offset", ParameterKind.Text, "Start offset: a number, 'earliest' (default) or 'latest'."),
+            new ApiParameter(
+                "max_bytes",
+                ParameterKind.Number,
+                "Approximate limit: 1 to 16777216, default 1048576. At least one batch is read."
+            ),
+            new ApiParameter("max_wait_ms", ParameterKind.Number, "Time to wait for records: 0 (default) to 30000."),
             ExpectedTopicId.Parameter,
             ReadIsolation.Parameter,
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
-            new ApiAnswer(StatusCodes.Status200OK, Json, "records, next_offset, high_watermark, last_stable_offset, topic_id.")
+            new ApiAnswer(StatusCodes.Status200OK, Json, "The resource.").Of<PartitionRecords>()
         );
         routes.MapModel(
             "DELETE",
@@ -75,8 +80,7 @@ internal static class RecordRoutes
             Tag,
             "Delete the oldest records of a partition",
             new TopicNeeds(AclOperation.Delete),
-            new ApiParameter("before", "query", "The first offset to keep. Required."),
-            new ApiAnswer(StatusCodes.Status200OK, Json, "topic, partition, the new log_start_offset.")
+            new ApiParameter("before", ParameterKind.Number, "The first offset to keep. Required.")
         );
         var events = new ApiAnswer(
             StatusCodes.Status200OK,
@@ -90,14 +94,14 @@ internal static class RecordRoutes
             Tag,
             "Stream a topic as server-sent events",
             new TopicNeeds(AclOperation.Read),
-            new ApiParameter("from", "query", "'latest' (default) or 'earliest'."),
+            new ApiParameter("from", ParameterKind.Text, "'latest' (default) or 'earliest'."),
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
             ExpectedTopicId.Parameter,
             ReadIsolation.Parameter,
             ReusedOffsets.Parameter,
-            new ApiParameter("Last-Event-ID", "header", "The event id to resume after."),
+            new ApiParameter("Last-Event-ID", ParameterKind.Header, "The event id to resume after."),
             events
         );
         routes.Map(
@@ -127,15 +131,19 @@ internal static class RecordRoutes
             "One record per line: "
                 + "the line itself, or with application/x-ndjson an object with key, value, headers, timestamp and partition."
         );
-        var key = new ApiParameter("key", "query", "With text/csv: the key column. It implies header=present.");
+        var key = new ApiParameter("key", ParameterKind.Text, "With text/csv: the key column. It implies header=present.");
         var resume = new ApiParameter(
             "resume",
-            "query",
+            ParameterKind.Text,
             "The resume token of a failed import. Resend the whole file; imported lines are skipped."
         );
-        var keySchema = new ApiParameter("key_schema", "query", "Encode JSON keys with this schema id, or 'latest'.");
-        var valueSchema = new ApiParameter("value_schema", "query", "Encode JSON values with this schema id, or 'latest'.");
-        var imported = new ApiAnswer(StatusCodes.Status200OK, Json, "The committed record count and offsets by partition.");
+        var keySchema = new ApiParameter("key_schema", ParameterKind.Text, "Encode JSON keys with this schema id, or 'latest'.");
+        var valueSchema = new ApiParameter("value_schema", ParameterKind.Text, "Encode JSON values with this schema id, or 'latest'.");
+        var imported = new ApiAnswer(
+            StatusCodes.Status200OK,
+            Json,
+            "The committed record count and offsets by partition."
+        ).Of<ImportResult>();
         foreach (string method in (string[])["PUT", "POST"])
         {
             routes.Map(
@@ -150,9 +158,9 @@ internal static class RecordRoutes
                 valueSchema,
                 RecordFormats.KeyParameter,
                 RecordFormats.ValueParameter,
-                new ApiParameter("key_message", "query", "The Protobuf message of keys. Default: the schema's first."),
-                new ApiParameter("value_message", "query", "The Protobuf message of values."),
-                new ApiParameter("partition", "query", "The partition of all records."),
+                new ApiParameter("key_message", ParameterKind.Text, "The Protobuf message of keys. Default: the schema's first."),
+                new ApiParameter("value_message", ParameterKind.Text, "The Protobuf message of values."),
+                new ApiParameter("partition", ParameterKind.Number, "The partition of all records."),
                 lines,
                 imported,
                 RequestLimits.StreamedBody.Instance,
@@ -169,12 +177,12 @@ internal static class RecordRoutes
             Tag,
             "List the records of all partitions by time",
             Read,
-            new ApiParameter("order", "query", "newest (the default) or oldest first."),
-            new ApiParameter("at", "query", "The time to start at, in milliseconds since 1970."),
-            new ApiParameter("partition", "query", "Only this partition."),
-            new ApiParameter("cursor", "query", "'next' of the previous page, with the same order and partition."),
-            new ApiParameter("limit", "query", "The page size: 1 to 1000, default 50."),
-            new ApiParameter("offset", "query", "The offset to start at in each partition."),
+            new ApiParameter("order", ParameterKind.Text, "newest (the default) or oldest first."),
+            new ApiParameter("at", ParameterKind.Number, "The time to start at, in milliseconds since 1970."),
+            new ApiParameter("partition", ParameterKind.Number, "Only this partition."),
+            new ApiParameter("cursor", ParameterKind.Text, "'next' of the previous page, with the same order and partition."),
+            new ApiParameter("limit", ParameterKind.Number, "The page size: 1 to 1000, default 50."),
+            new ApiParameter("offset", ParameterKind.Number, "The offset to start at in each partition."),
             ReadIsolation.Parameter,
             ValueBytes,
             RecordDecoder.Parameter,
@@ -187,7 +195,7 @@ internal static class RecordRoutes
             Tag,
             "Get the beginning of a record, and the offsets of its groups",
             Read,
-            new ApiParameter(ValueBytes.Name, "query", "Bytes to return of the key and value: 0 to 1048576, default 4096."),
+            new ApiParameter(ValueBytes.Name, ParameterKind.Number, "Bytes to return of the key and value: 0 to 1048576, default 4096."),
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter
@@ -200,7 +208,7 @@ internal static class RecordRoutes
             "Download a record's value",
             Read,
             ReadIsolation.Parameter,
-            new ApiParameter("Range", "header", "One range of bytes."),
+            new ApiParameter("Range", ParameterKind.Header, "One range of bytes."),
             new ApiAnswer(StatusCodes.Status200OK, "application/octet-stream", "The value; empty if it is null. A range gets status 206.")
         );
     }
@@ -218,9 +226,13 @@ internal static class RecordRoutes
                 RecordTransfer.Out,
                 .. RecordScans.Parameters,
                 ReadIsolation.Parameter,
-                new ApiParameter("cursor", "query", "'next' of a progress event, to continue with the same conditions."),
-                new ApiParameter("limit", "query", "Stop after this many hits; default 500."),
-                new ApiParameter("order", "query", "oldest (the default), partition by partition; or newest first, in one topic."),
+                new ApiParameter("cursor", ParameterKind.Text, "'next' of a progress event, to continue with the same conditions."),
+                new ApiParameter("limit", ParameterKind.Number, "Stop after this many hits; default 500."),
+                new ApiParameter(
+                    "order",
+                    ParameterKind.Text,
+                    "oldest (the default), partition by partition; or newest first, in one topic."
+                ),
                 ValueBytes,
                 RecordDecoder.Parameter,
                 new ApiAnswer(
@@ -241,7 +253,7 @@ internal static class RecordRoutes
                 RecordTransfer.Out,
                 .. RecordScans.Parameters,
                 ReadIsolation.Parameter,
-                new ApiParameter("format", "query", "ndjson (the default), which records:import accepts, or csv."),
+                new ApiParameter("format", ParameterKind.Text, "ndjson (the default), which records:import accepts, or csv."),
                 RecordDecoder.Parameter,
                 new ApiAnswer(
                     StatusCodes.Status200OK,
@@ -260,7 +272,7 @@ internal static class RecordRoutes
                 new CallerNeeded(),
                 RecordTransfer.In,
                 .. RecordScans.Parameters,
-                new ApiParameter("target", "query", "An existing topic, which can be the source. Required, as is topic."),
+                new ApiParameter("target", ParameterKind.Text, "An existing topic, which can be the source. Required, as is topic."),
                 new ApiAnswer(StatusCodes.Status200OK, "application/json", "All copies are committed.") { Model = typeof(CopyResult) },
             ]
         );
@@ -270,6 +282,27 @@ internal static class RecordRoutes
     {
         ProduceResource produce = routes.ServiceProvider.GetRequiredService<ProduceResource>();
         ProduceBatchResource batch = routes.ServiceProvider.GetRequiredService<ProduceBatchResource>();
+        RecordWriteResource writes = routes.ServiceProvider.GetRequiredService<RecordWriteResource>();
+        routes.MapModel(
+            "POST",
+            "/v1/topics/{topic}/records",
+            writes.PostAsync,
+            "Produce",
+            "Produce a record",
+            new TopicNeeds(AclOperation.Write),
+            ApiBody.Of<RecordToProduce>("value or value_base64 is required. A null value is a tombstone."),
+            new ApiAnswer(StatusCodes.Status200OK, Json, "Committed.")
+        );
+        routes.MapModel(
+            "POST",
+            "/v1/topics/{topic}/records:batch",
+            writes.PostBatchAsync,
+            "Produce",
+            "Produce several records",
+            new TopicNeeds(AclOperation.Write),
+            ApiBody.Of<RecordsToProduce>(),
+            new ApiAnswer(StatusCodes.Status200OK, Json, "All are committed. If only some are, the error has a code for each in results.")
+        );
         routes.Map(
             "POST",
             Topic + "/records",
@@ -277,21 +310,22 @@ internal static class RecordRoutes
             "Produce",
             "Produce a record, or a stream of concatenated records",
             new TopicNeeds(AclOperation.Write),
-            new ApiBody(
-                [Json],
-                "partition_id, headers [{name, value in base64}], key and value {type BINARY, JSON or STRING; data}, timestamp."
-            ),
-            new ApiAnswer(StatusCodes.Status200OK, Json, "One report per record, in order, each with an error_code; 200 is success."),
+            ApiBody.Of<V3Record>("The type of a key or value is BINARY, JSON, STRING or that of a schema. Header values are base64."),
+            new ApiAnswer(
+                StatusCodes.Status200OK,
+                Json,
+                "One report per record, in order, each with an error_code; 200 is success."
+            ).Of<V3Report>(),
             RequestLimits.StreamedBody.Instance
         );
-        routes.Map(
+        routes.MapModel(
             "POST",
             Topic + "/records:batch",
             batch.PostAsync,
             "Produce",
             "Produce several records with ids",
             new TopicNeeds(AclOperation.Write),
-            new ApiBody([Json], "entries: records as above, each with an id."),
+            ApiBody.Of<V3Batch>("Records as above, each with an id."),
             new ApiAnswer(StatusCodes.Status207MultiStatus, Json, "successes (committed entries) and failures.")
         );
     }

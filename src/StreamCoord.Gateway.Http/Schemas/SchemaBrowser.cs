@@ -22,15 +22,15 @@ internal sealed class SchemaBrowser(HttpContext context, SchemaParser parser, Re
             async context => (await OpenAsync(context)).List(),
             Tag,
             "List subjects with their latest versions",
-            [new ApiParameter("topic", "query", "Only the subjects of this topic."), .. ListQuery.Parameters]
+            [new ApiParameter("topic", ParameterKind.Text, "Only the subjects of this topic."), .. ListQuery.Parameters]
         );
         routes.MapQuery(
             "/v1/schemas/version",
             async context => (await OpenAsync(context)).Describe(),
             Tag,
             "Describe a version, with its references and a sample value",
-            new ApiParameter("subject", "query", "The subject. Required."),
-            new ApiParameter("version", "query", "Default: the latest.")
+            new ApiParameter("subject", ParameterKind.Text, "The subject. Required."),
+            new ApiParameter("version", ParameterKind.Number, "Default: the latest.")
         );
     }
 

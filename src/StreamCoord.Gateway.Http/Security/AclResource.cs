@@ -26,7 +26,7 @@ internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster,
     public async Task CreateAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        AclBinding acl = BindingOf(await JsonBody.ReadAsync(context, AclRequestJson.Default.AclBody));
+        AclBinding acl = BindingOf(await JsonBody.ReadAsync<AclBody>(context));
         await CreateAsync([acl]);
         context.Response.Headers.Location = ModelOf(new V3Links(context.Request, cluster), acl).Metadata?.Self;
         context.Response.StatusCode = StatusCodes.Status201Created;
@@ -35,7 +35,7 @@ internal sealed class AclResource(ISecurityStore store, ClusterIdentity cluster,
     public async Task CreateBatchAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        AclBatchBody body = await JsonBody.ReadAsync(context, AclRequestJson.Default.AclBatchBody);
+        AclBatchBody body = await JsonBody.ReadAsync<AclBatchBody>(context);
         if (body.Data is not { Count: > 0 } || body.Data.Count > options.Value.ProduceBatchEntriesMax)
         {
             RequestException.Throw(

@@ -33,7 +33,7 @@ internal sealed class LoginResource(
 
     public async Task PostAsync(HttpContext context)
     {
-        Credentials body = await JsonBody.ReadAsync(context, ApiJson.Default.Credentials);
+        Credentials body = await JsonBody.ReadAsync<Credentials>(context);
         if (body is not { User.Length: > 0, Password.Length: > 0 } || !users.Verify(body.User, body.Password))
         {
             await authentication.DelayFailureAsync(context);
@@ -65,7 +65,7 @@ internal sealed class LoginResource(
 
     public async Task PostCodeAsync(HttpContext context)
     {
-        if (await JsonBody.ReadAsync(context, ApiJson.Default.ProviderCode) is not ({ } code, { } verifier, { } redirect))
+        if (await JsonBody.ReadAsync<ProviderCode>(context) is not ({ } code, { } verifier, { } redirect))
         {
             throw new RequestException(GatewayErrors.InvalidRequest("Specify code, verifier and redirect."));
         }

@@ -23,7 +23,7 @@ internal sealed class QuotaResource(ISecurityStore store)
 
     public async Task PatchAsync(HttpContext context)
     {
-        Quota quota = await JsonBody.ReadAsync(context, ApiJson.Default.Quota);
+        Quota quota = await JsonBody.ReadAsync<Quota>(context);
         bool isAddress = quota.Ip is not null;
         if (isAddress == (quota.User ?? quota.ClientId) is not null || quota.Limits is not { Count: > 0 })
         {

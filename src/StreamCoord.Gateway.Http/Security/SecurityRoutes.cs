@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
@@ -34,7 +35,11 @@ internal static class SecurityRoutes
             "Users",
             "List what is open, and what authorization would deny",
             new ClusterNeeds(AclOperation.Describe),
-            new ApiParameter("subtrees", "query", "true to add open_subtrees: up to 100 topmost znodes that every client may change.")
+            new ApiParameter(
+                "subtrees",
+                ParameterKind.Flag,
+                "true to add open_subtrees: up to 100 topmost znodes that every client may change."
+            )
         );
     }
 
@@ -43,20 +48,27 @@ internal static class SecurityRoutes
         AclResource acls = routes.ServiceProvider.GetRequiredService<AclResource>();
         ApiParameter[] filter =
         [
-            new("resource_type", "query", "TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN, USER or ANY. Required for DELETE."),
-            new("resource_name", "query", "Default: any."),
-            new("pattern_type", "query", "LITERAL, PREFIXED, MATCH (all patterns matching the name) or ANY. Required for DELETE."),
-            new("principal", "query", "User:name or Role:name. Default: any."),
-            new("host", "query", "Client address. Default: any."),
+            new(
+                "resource_type",
+                ParameterKind.Text,
+                "TOPIC, GROUP, CLUSTER, TRANSACTIONAL_ID, DELEGATION_TOKEN, USER or ANY. Required for DELETE."
+            ),
+            new("resource_name", ParameterKind.Text, "Default: any."),
+            new(
+                "pattern_type",
+                ParameterKind.Text,
+                "LITERAL, PREFIXED, MATCH (all patterns matching the name) or ANY. Required for DELETE."
+            ),
+            new("principal", ParameterKind.Text, "User:name or Role:name. Default: any."),
+            new("host", ParameterKind.Text, "Client address. Default: any."),
             new(
                 "operation",
-                "query",
+                ParameterKind.Text,
                 "READ, WRITE, CREATE, DELETE, ALTER, DESCRIBE, CLUSTER_ACTION, DESCRIBE_CONFIGS, ALTER_CONFIGS, IDEMPOTENT_WRITE, "
                     + "CREATE_TOKENS, DESCRIBE_TOKENS, ALL or ANY. Required for DELETE."
             ),
-            new("permission", "query", "ALLOW, DENY or ANY. Required for DELETE."),
+            new("permission", ParameterKind.Text, "ALLOW, DENY or ANY. Required for DELETE."),
         ];
-        const string Members = "resource_type, resource_name, pattern_type, principal, host, operation, permission";
         var created = new ApiAnswer(StatusCodes.Status201Created, null, "Committed and in effect.");
         routes.MapModel(
             "GET",
@@ -73,7 +85,7 @@ internal static class SecurityRoutes
             "ACLs",
             "Create an ACL",
             new ClusterNeeds(AclOperation.Alter),
-            new ApiBody([Json], $"{Members}."),
+            ApiBody.Of<AclBody>(),
             created
         );
         routes.Map(
@@ -83,7 +95,7 @@ internal static class SecurityRoutes
             "ACLs",
             "Create several ACLs",
             new ClusterNeeds(AclOperation.Alter),
-            new ApiBody([Json], $"data [{{{Members}}}]."),
+            ApiBody.Of<AclBatchBody>(),
             created
         );
         routes.MapModel(
@@ -107,8 +119,7 @@ internal static class SecurityRoutes
             "Users",
             "List stored users",
             new LivePart(),
-            new ClusterNeeds(AclOperation.Describe),
-            new ApiAnswer(StatusCodes.Status200OK, Json, "users: [{name, mechanisms}].")
+            new ClusterNeeds(AclOperation.Describe)
         );
         routes.Map(
             "PUT",
@@ -117,7 +128,7 @@ internal static class SecurityRoutes
             "Users",
             "Create a user, or change a password",
             new ClusterNeeds(AclOperation.Alter),
-            new ApiBody([Json], "password."),
+            ApiBody.Of<PasswordBody>(),
             done
         );
         routes.Map("DELETE", "/v1/users/{user}", users.DeleteAsync, "Users", "Delete a user", new ClusterNeeds(AclOperation.Alter), done);
@@ -157,7 +168,7 @@ internal static class SecurityRoutes
             Tag,
             "Create a delegation token",
             new CallerNeeded(),
-            new ApiBody([Json], "owner (default: the caller), renewers, lifetime_ms."),
+            ApiBody.Of<TokenCreation>("By default, the caller is the owner."),
             new ApiAnswer(StatusCodes.Status201Created, Json, "token, and the password with which its id logs in.")
         );
         routes.MapModel("POST", Token + "/renew", TokenResource.RenewAsync, Tag, "Renew a delegation token", new CallerNeeded());
@@ -183,7 +194,7 @@ internal static class SecurityRoutes
             "Sign in",
             new ChangesNothing(),
             new CallerNeeded(),
-            new ApiBody([Json], "user, password."),
+            ApiBody.Of<Credentials>(),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Sets a cookie that every silo accepts for 12 hours.")
         );
         routes.MapModel(
@@ -202,7 +213,7 @@ internal static class SecurityRoutes
             "Sign in with the provider's code",
             new ChangesNothing(),
             new CallerNeeded(),
-            new ApiBody([Json], "code, verifier (RFC 7636), redirect."),
+            ApiBody.Of<ProviderCode>("As in RFC 7636."),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Sets a cookie that every silo accepts for one hour.")
         );
         routes.Map(
@@ -220,9 +231,9 @@ internal static class SecurityRoutes
             logins.GetAsync,
             "Users",
             "Describe the caller and its rights on the cluster",
-            new ApiParameter("topic", "query", "List the rights on this topic instead."),
-            new ApiParameter("group", "query", "List the rights on this group instead."),
-            new ApiParameter("schema", "query", "List the rights on this subject instead.")
+            new ApiParameter("topic", ParameterKind.Text, "List the rights on this topic instead."),
+            new ApiParameter("group", ParameterKind.Text, "List the rights on this group instead."),
+            new ApiParameter("schema", ParameterKind.Text, "List the rights on this subject instead.")
         );
     }
 
@@ -243,7 +254,7 @@ internal static class SecurityRoutes
             "Users",
             "Set or remove quotas",
             new ClusterNeeds(AclOperation.AlterConfigs),
-            new ApiBody([Json], "user, client_id or ip (empty for the default); limits {name: value, or null to remove}."),
+            ApiBody.Of<Quota>("An empty name is the default. A null limit is removed."),
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
         );
     }

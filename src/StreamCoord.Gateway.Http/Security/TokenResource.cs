@@ -25,7 +25,7 @@ internal static class TokenResource
 
     public static async Task<CreatedToken> CreateAsync(HttpContext context)
     {
-        TokenCreation body = await JsonBody.ReadAsync(context, ApiJson.Default.TokenCreation);
+        TokenCreation body = await JsonBody.ReadAsync<TokenCreation>(context);
         if (body.Owner is null && context.Caller() is null)
         {
             RequestException.Throw(GatewayErrors.InvalidRequest("Authorization is off, so the caller has no name. Specify the owner."));

@@ -27,7 +27,7 @@ internal sealed class UserResource(ISecurityStore store, UserDirectory users)
     public async Task PutAsync(HttpContext context)
     {
         string user = RequestParameters.Route(context, "user");
-        PasswordBody body = await JsonBody.ReadAsync(context, UserRequestJson.Default.PasswordBody);
+        PasswordBody body = await JsonBody.ReadAsync<PasswordBody>(context);
         if (SaslPrep.TryPrepare(user) != user || string.IsNullOrEmpty(body.Password) || SaslPrep.TryPrepare(body.Password) is null)
         {
             RequestException.Throw(

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 using StreamCoord.Tables;
 
@@ -11,6 +12,8 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users,
     private const string Rows = "default";
     private const string Errors = "errors";
     private const string Region = "us-east-1";
+
+    private static readonly Dictionary<string, string> None = [];
 
     // Without this list, clients assume that the catalog has views and accepts changes.
     private static readonly string[] Endpoints =
@@ -24,30 +27,23 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users,
         "GET /v1/{prefix}/namespaces/{namespace}/tables/{table}/credentials",
     ];
 
-    public static Task GetConfigAsync(HttpContext context) =>
-        WriteAsync(
-            context,
-            new()
-            {
-                ["defaults"] = new JsonObject(),
-                ["overrides"] = new JsonObject(),
-                ["endpoints"] = new JsonArray([.. Endpoints]),
-            }
-        );
+    public static Task<CatalogConfig> GetConfigAsync(HttpContext context) => Task.FromResult(new CatalogConfig(None, None, Endpoints));
 
-    public static Task ListNamespacesAsync(HttpContext context) =>
-        WriteAsync(
-            context,
-            new()
-            {
-                ["namespaces"] = RequestParameters.Query(context, "parent") is { Length: > 0 }
+    public static Task<CatalogNamespaces> ListNamespacesAsync(HttpContext context) =>
+        Task.FromResult(
+            new CatalogNamespaces(
+                RequestParameters.Query(context, "parent") is { Length: > 0 }
                     ? []
-                    : new JsonArray(new JsonArray(Rows), new JsonArray(Errors)),
-            }
+                    :
+                    [
+                        [Rows],
+                        [Errors],
+                    ]
+            )
         );
 
-    public static Task GetNamespaceAsync(HttpContext context) =>
-        WriteAsync(context, new() { ["namespace"] = new JsonArray(NamespaceOf(context)), ["properties"] = new JsonObject() });
+    public static Task<CatalogNamespace> GetNamespaceAsync(HttpContext context) =>
+        Task.FromResult(new CatalogNamespace([NamespaceOf(context)], None));
 
     public static Task CheckNamespaceAsync(HttpContext context)
     {
@@ -56,13 +52,10 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users,
         return Task.CompletedTask;
     }
 
-    public static async Task ListTablesAsync(HttpContext context)
+    public static async Task<CatalogTables> ListTablesAsync(HttpContext context)
     {
         string space = NamespaceOf(context);
-        IEnumerable<JsonNode> tables =
-            from topic in await ListReadableAsync(context)
-            select new JsonObject { ["namespace"] = new JsonArray(space), ["name"] = topic };
-        await WriteAsync(context, new() { ["identifiers"] = new JsonArray([.. tables]) });
+        return new CatalogTables([.. (await ListReadableAsync(context)).Select(topic => new CatalogTableName([space], topic))]);
     }
 
     public static async Task CheckTableAsync(HttpContext context)
@@ -73,39 +66,29 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users,
             : throw TableCalls.NoTable(topic);
     }
 
-    public Task LoadTableAsync(HttpContext context) => LoadAsync(context, (json, table, location) =>
-        {
-            json.WriteString("metadata-location", $"{location}/metadata/{Path.GetFileName(table.MetadataLocation)}");
-            json.WritePropertyName("metadata");
-            json.WriteRawValue(table.Metadata.Span, skipInputValidation: true);
-            WriteConfig(json, context, location, table.IsFresh);
-        });
-
-    /// <summary>For a job that outlives its token.</summary>
-    public Task GetCredentialsAsync(HttpContext context) => LoadAsync(context, (json, table, location) =>
-        {
-            json.WriteStartArray("storage-credentials");
-            json.WriteStartObject();
-            json.WriteString("prefix", location);
-            WriteConfig(json, context, location, table.IsFresh);
-            json.WriteEndObject();
-            json.WriteEndArray();
-        });
-
-    private static async Task LoadAsync(HttpContext context, Action<Utf8JsonWriter, LoadedTable, string> write)
+    public async Task<CatalogTable> LoadTableAsync(HttpContext context)
     {
         (bool isErrors, string topic) = (NamespaceOf(context) == Errors, await ResolveAsync(context));
         LoadedTable table = await context.CallTablesAsync(tables => tables.LoadAsync(topic, isErrors, context.RequestAborted))
             ?? throw TableCalls.NoTable(topic);
-        string location = JsonElement.Parse(table.Metadata.Span, new() { MaxDepth = int.MaxValue }).GetProperty("location").GetString()!;
+        var metadata = JsonElement.Parse(table.Metadata.Span, new() { MaxDepth = int.MaxValue });
+        string location = LocationOf(metadata);
         context.Response.Headers.CacheControl = "no-store";
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, json =>
-        {
-            json.WriteStartObject();
-            write(json, table, location);
-            json.WriteEndObject();
-        });
+        return new CatalogTable(
+            $"{location}/metadata/{Path.GetFileName(table.MetadataLocation)}",
+            metadata,
+            ConfigOf(context, location, table.IsFresh)
+        );
     }
+
+    /// <summary>For a job that outlives its token.</summary>
+    public async Task<CatalogCredentials> GetCredentialsAsync(HttpContext context)
+    {
+        CatalogTable table = await LoadTableAsync(context);
+        return new CatalogCredentials([new(LocationOf(table.Metadata), table.Config)]);
+    }
+
+    private static string LocationOf(JsonElement metadata) => metadata.GetProperty("location").GetString()!;
 
     private static string NamespaceOf(HttpContext context) =>
         RequestParameters.Route(context, "namespace") is var name && name is Rows or Errors
@@ -137,40 +120,37 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users,
         return topic;
     }
 
-    private static Task WriteAsync(HttpContext context, JsonObject body) =>
-        JsonReply.WriteAsync(context, StatusCodes.Status200OK, json => body.WriteTo(json));
-
     // The reader gets the files from this listener. Its keys are not checked; the session token says who it is.
-    private void WriteConfig(Utf8JsonWriter json, HttpContext context, string location, bool isFresh)
+    private Dictionary<string, string> ConfigOf(HttpContext context, string location, bool isFresh)
     {
         // The location ends with the topic's name, which may be a former one, and the table's id.
         string topic = location.Split('/')[^2];
         HttpRequest request = context.Request;
         string scheme = request.Headers["X-Forwarded-Proto"] == Uri.UriSchemeHttps ? Uri.UriSchemeHttps : request.Scheme;
-        json.WriteStartObject("config");
+        Dictionary<string, string> config = [];
         // Without the slash, ClickHouse asks for the metadata file under a doubled path.
-        json.WriteString("s3.endpoint", $"{scheme}://{request.Host}/");
-        json.WriteString("s3.path-style-access", "true");
-        json.WriteString("s3.region", Region);
-        json.WriteString("client.region", Region);
-        json.WriteString("s3.access-key-id", "streamcoord");
-        json.WriteString("s3.secret-access-key", "unused");
+        config.Add("s3.endpoint", $"{scheme}://{request.Host}/");
+        config.Add("s3.path-style-access", "true");
+        config.Add("s3.region", Region);
+        config.Add("client.region", Region);
+        config.Add("s3.access-key-id", "streamcoord");
+        config.Add("s3.secret-access-key", "unused");
         if (context.Features.Get<HttpCaller>() is { } caller && caller.Principal != Principal.Anonymous)
         {
             // Only a login with a password can be revoked by a new one.
             bool isOfProvider = caller.ClaimedRoles is not null || !users.HasPassword(caller.Principal.Name);
             long expires = (time.GetUtcNow() + LoginTickets.LifetimeOf(isOfProvider)).ToUnixTimeSeconds();
-            json.WriteString("s3.session-token-expires-at-ms", $"{expires * 1_000}");
-            json.WriteString(
+            config.Add("s3.session-token-expires-at-ms", $"{expires * 1_000}");
+            config.Add(
                 "client.refresh-credentials-endpoint",
                 $"{scheme}://{request.Host}{IcebergFormat.Catalog}/namespaces/{Rows}/tables/{request.RouteValues["table"]}/credentials"
             );
-            json.WriteString(
+            config.Add(
                 "s3.session-token",
                 tickets.Issue(caller.Principal.Name, caller.ClaimedRoles, isOfProvider, IcebergFormat.ScopeOfFiles(topic))
             );
         }
-        json.WriteString("streamcoord.fresh", isFresh ? "true" : "false");
-        json.WriteEndObject();
+        config.Add("streamcoord.fresh", isFresh ? "true" : "false");
+        return config;
     }
 }

@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.Primitives;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Tables;
@@ -26,7 +27,7 @@ internal sealed class CatalogTokenResource(UserDirectory users, LoginTickets tic
                 await WriteAsync(
                     context,
                     StatusCodes.Status400BadRequest,
-                    new() { ["error"] = "unsupported_grant_type", ["error_description"] = "Use the grant client_credentials." }
+                    new OAuthError("unsupported_grant_type", "Use the grant client_credentials.")
                 );
                 return;
             }
@@ -38,20 +39,19 @@ internal sealed class CatalogTokenResource(UserDirectory users, LoginTickets tic
             await WriteAsync(
                 context,
                 StatusCodes.Status401Unauthorized,
-                new() { ["error"] = "invalid_client", ["error_description"] = "The user or the password is wrong." }
+                new OAuthError("invalid_client", "The user or the password is wrong.")
             );
             return;
         }
         await WriteAsync(
             context,
             StatusCodes.Status200OK,
-            new()
-            {
-                ["access_token"] = tickets.Issue(user ?? "", null, isOfProvider: false, IcebergFormat.ScopeOfCatalog),
-                ["token_type"] = "bearer",
-                ["issued_token_type"] = "urn:ietf:params:oauth:token-type:access_token",
-                ["expires_in"] = (int)LoginTickets.LifetimeOf(isOfProvider: false).TotalSeconds,
-            }
+            new CatalogToken(
+                tickets.Issue(user ?? "", null, isOfProvider: false, IcebergFormat.ScopeOfCatalog),
+                "bearer",
+                "urn:ietf:params:oauth:token-type:access_token",
+                (int)LoginTickets.LifetimeOf(isOfProvider: false).TotalSeconds
+            )
         );
     }
 
@@ -68,9 +68,10 @@ internal sealed class CatalogTokenResource(UserDirectory users, LoginTickets tic
         }
     }
 
-    private static Task WriteAsync(HttpContext context, int status, JsonObject body)
+    private static Task WriteAsync<T>(HttpContext context, int status, T body)
     {
         context.Response.Headers.CacheControl = "no-store";
-        return JsonReply.WriteAsync(context, status, json => body.WriteTo(json));
+        context.Response.StatusCode = status;
+        return JsonReply.WriteModelAsync(context, body);
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Tables;
@@ -57,8 +58,12 @@ internal static class TableRoutes
             CatalogTag,
             "Exchange a user and password for a token that only the catalog accepts",
             new ChangesNothing(),
-            new ApiBody(["application/x-www-form-urlencoded"], "client_id and client_secret, unless they are sent with Basic."),
-            Routes.Ok
+            ApiBody.Of<CatalogLogin>("The client's id and secret can also be sent with Basic.", "application/x-www-form-urlencoded") with
+            {
+                IsOptional = true,
+            },
+            new IgnoresUnknownNames(),
+            Routes.Ok.Of<CatalogToken>()
         );
         foreach (string method in (string[])["GET", "HEAD"])
         {
@@ -69,7 +74,8 @@ internal static class TableRoutes
                 CatalogTag,
                 "Read a table's file, as from S3 with path-style access",
                 new TopicNeeds(AclOperation.Read),
-                new ApiParameter("Range", "header", "One range of bytes."),
+                new IgnoresUnknownNames(),
+                new ApiParameter("Range", ParameterKind.Header, "One range of bytes."),
                 new ApiAnswer(StatusCodes.Status200OK, "application/octet-stream", "The file, or with 206 the range.")
             );
         }
@@ -83,7 +89,7 @@ internal static class TableRoutes
             Tag,
             "Propose a table's columns, or more of them, from a sample of the topic's records",
             new TopicNeeds(AclOperation.Read),
-            new ApiParameter("mode", "query", "append or upsert. By default, upsert if the topic is compacted.")
+            new ApiParameter("mode", ParameterKind.Text, "append or upsert. By default, upsert if the topic is compacted.")
         );
         routes.MapQuery(
             $"{table}/rows",
@@ -91,27 +97,27 @@ internal static class TableRoutes
             Tag,
             "Get up to ten of a table's newest rows as text",
             new TopicNeeds(AclOperation.Read),
-            new ApiParameter("namespace", "query", "default, or errors for the bad records.")
+            new ApiParameter("namespace", ParameterKind.Text, "default, or errors for the bad records.")
         );
     }
 
     private static void MapCatalog(IEndpointRouteBuilder routes, CatalogResource catalog)
     {
-        (string Method, string Path, RequestDelegate Handler, string Summary, ApiAnswer Answer)[] all =
-        [
-            ("GET", $"{IcebergFormat.Catalog}/config", CatalogResource.GetConfigAsync, "Get the routes that the catalog has", Routes.Ok),
-            ("GET", Namespaces, CatalogResource.ListNamespacesAsync, "List the namespaces: default and errors", Routes.Ok),
-            ("GET", Namespace, CatalogResource.GetNamespaceAsync, "Get a namespace", Routes.Ok),
-            ("HEAD", Namespace, CatalogResource.CheckNamespaceAsync, "Check that a namespace exists", NoContent),
-            ("GET", $"{Namespace}/tables", CatalogResource.ListTablesAsync, "List the tables that the caller may read", Routes.Ok),
-            ("GET", Table, catalog.LoadTableAsync, "Commit what a table lacks, and get its metadata", Routes.Ok),
-            ("GET", $"{Table}/credentials", catalog.GetCredentialsAsync, "Get a new token for a table's files", Routes.Ok),
-            ("HEAD", Table, CatalogResource.CheckTableAsync, "Check that a table exists", NoContent),
-            ("POST", $"{Table}/metrics", CatalogResource.CheckTableAsync, "Accept and ignore a scan's report", NoContent),
-        ];
-        foreach ((string method, string path, RequestDelegate handler, string summary, ApiAnswer answer) in all)
-        {
-            routes.Map(method, path, handler, CatalogTag, summary, new CallerNeeded(), new ChangesNothing(), answer);
-        }
+        object[] open = [new CallerNeeded(), new ChangesNothing(), new IgnoresUnknownNames()];
+        MapGet($"{IcebergFormat.Catalog}/config", CatalogResource.GetConfigAsync, "Get the routes that the catalog has");
+        MapGet(Namespaces, CatalogResource.ListNamespacesAsync, "List the namespaces: default and errors");
+        MapGet(Namespace, CatalogResource.GetNamespaceAsync, "Get a namespace");
+        MapCheck("HEAD", Namespace, CatalogResource.CheckNamespaceAsync, "Check that a namespace exists");
+        MapGet($"{Namespace}/tables", CatalogResource.ListTablesAsync, "List the tables that the caller may read");
+        MapGet(Table, catalog.LoadTableAsync, "Commit what a table lacks, and get its metadata");
+        MapGet($"{Table}/credentials", catalog.GetCredentialsAsync, "Get a new token for a table's files");
+        MapCheck("HEAD", Table, CatalogResource.CheckTableAsync, "Check that a table exists");
+        MapCheck("POST", $"{Table}/metrics", CatalogResource.CheckTableAsync, "Accept and ignore a scan's report");
+
+        void MapGet<T>(string path, Func<HttpContext, Task<T>> get, string summary) =>
+            routes.MapModel("GET", path, get, CatalogTag, summary, open);
+
+        void MapCheck(string method, string path, RequestDelegate check, string summary) =>
+            routes.Map(method, path, check, CatalogTag, summary, [.. open, NoContent]);
     }
 }

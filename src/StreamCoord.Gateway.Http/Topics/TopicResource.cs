@@ -4,7 +4,7 @@ using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Topics;
 
-/// <summary>Topics under /v3/clusters/{cluster_id}/topics. Thread-safe.</summary>
+/// <summary>Topics under /v3/clusters/{cluster_id}/topics, and their creation in /v1. Thread-safe.</summary>
 internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluster, HttpQuotas quotas)
 {
     /// <summary>Confluent's clients send -1 for "the default".</summary>
@@ -38,18 +38,33 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
     public async Task<KafkaTopic> CreateAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
-        CreateTopicBody body = await JsonBody.ReadAsync(context, RequestJson.Default.CreateTopicBody);
-        string name = CheckName(body);
-        context.RequireCreation(name);
+        CreateTopicBody body = await JsonBody.ReadAsync<CreateTopicBody>(context);
+        string name = RequireCreatable(context, body.TopicName);
         CreateTopicRequest request = RequestOf(body);
-        if (!request.ValidateOnly)
-        {
-            quotas.TakeMutations(context, request.PartitionCount ?? 1);
-        }
-        TopicDescription topic = TopicLookup.Unwrap(await grains.GetGrain<ITopicGrain>(name).Create(request));
+        TopicDescription topic = TopicLookup.Unwrap(await CreateAsync(context, name, request));
         context.Response.Headers.Location = new V3Links(context.Request, cluster).Url($"/topics/{topic.Name}");
         context.Response.StatusCode = request.ValidateOnly ? StatusCodes.Status200OK : StatusCodes.Status201Created;
         return ModelOf(context, topic);
+    }
+
+    public async Task<CreatedTopic> CreateInV1Async(HttpContext context)
+    {
+        TopicCreation body = await JsonBody.ReadAsync<TopicCreation>(context);
+        string name = RequireCreatable(context, body.Name);
+        if (body.Configs?.FirstOrDefault(config => config.Value is null).Key is { } empty)
+        {
+            RequestException.Throw(GatewayErrors.Of(ErrorCode.InvalidConfig, $"The config '{empty}' is null. Give it a value."));
+        }
+        var request = new CreateTopicRequest(body.Partitions, body.ReplicationFactor, body.Configs?.ToDictionary() ?? [], false);
+        TopicReply reply = await CreateAsync(context, name, request);
+        if (reply.Error == ErrorCode.TopicAlreadyExists)
+        {
+            RequestException.Throw(GatewayErrors.Of(reply.Error, reply.Message) with { Status = StatusCodes.Status409Conflict });
+        }
+        TopicDescription topic = TopicLookup.Unwrap(reply);
+        context.Response.Headers.Location = $"/v1/topics/{name}";
+        context.Response.StatusCode = StatusCodes.Status201Created;
+        return new CreatedTopic(name, topic.TopicId.ToString(), topic.Partitions.Count, topic.ReplicationFactor);
     }
 
     public async Task<KafkaTopic> GetAsync(HttpContext context)
@@ -62,11 +77,8 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
     {
         RequestParameters.RequireCluster(context, cluster);
         string name = RequestParameters.WritableTopic(context);
-        PartitionCountBody body = await JsonBody.ReadAsync(context, RequestJson.Default.PartitionCountBody);
-        if (body.PartitionsCount is not { } count)
-        {
-            throw new RequestException(GatewayErrors.Unprocessable("Payload error. 'partitions_count' is required."));
-        }
+        PartitionCountBody body = await JsonBody.ReadAsync<PartitionCountBody>(context);
+        int count = body.PartitionsCount;
         TopicHandle topic = await TakeMutationsAsync(context, name, present => count - present);
         return ModelOf(context, TopicLookup.Unwrap(await topic.SetPartitionCountAsync(count)));
     }
@@ -136,7 +148,8 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
 
     private static AclOperation[] OperationsOf(HttpContext context, string topic)
     {
-        string? wanted = RequestParameters.Query(context, IncludeOperations);
+        string? wanted = RequestParameters.Query(context, IncludeOperations)
+            ?? RequestParameters.Query(context, "includeAuthorizedOperations");
         return !bool.TryParse(wanted, out bool isWanted) && wanted is not null
                 ? throw new RequestException(
                     GatewayErrors.InvalidRequest($"The parameter {IncludeOperations} is '{wanted}': expected true or false.")
@@ -145,17 +158,23 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
             : [];
     }
 
-    private static string CheckName(CreateTopicBody body)
+    private static string RequireCreatable(HttpContext context, string name)
     {
-        if (string.IsNullOrEmpty(body.TopicName))
-        {
-            RequestException.Throw(GatewayErrors.Unprocessable("Payload error. 'topic_name' is required."));
-        }
-        if (TopicName.Check(body.TopicName) is { } problem)
+        if (TopicName.Check(name) is { } problem)
         {
             RequestException.Throw(GatewayErrors.Unprocessable($"Payload error. Invalid topic name. {problem}"));
         }
-        return body.TopicName;
+        context.RequireCreation(name);
+        return name;
+    }
+
+    private Task<TopicReply> CreateAsync(HttpContext context, string name, CreateTopicRequest request)
+    {
+        if (!request.ValidateOnly)
+        {
+            quotas.TakeMutations(context, request.PartitionCount ?? 1);
+        }
+        return grains.GetGrain<ITopicGrain>(name).Create(request);
     }
 
     private static CreateTopicRequest RequestOf(CreateTopicBody body)

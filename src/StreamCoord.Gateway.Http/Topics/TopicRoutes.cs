@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Topics;
@@ -40,17 +41,38 @@ internal static class TopicRoutes
         TopicResource topics = routes.ServiceProvider.GetRequiredService<TopicResource>();
         var operations = new ApiParameter(
             "include_authorized_operations",
-            "query",
+            ParameterKind.Flag,
             "true: authorized_operations lists the caller's permissions."
         );
-        routes.MapModel("GET", Topics, topics.ListAsync, "Topics", "List the topics", operations);
+        routes.MapModel(
+            "GET",
+            Topics,
+            topics.ListAsync,
+            "Topics",
+            "List the topics",
+            operations,
+            operations with
+            {
+                Name = "includeAuthorizedOperations",
+            }
+        );
+        routes.MapModel(
+            "POST",
+            "/v1/topics",
+            topics.CreateInV1Async,
+            "Topics",
+            "Create a topic",
+            new CallerNeeded(),
+            ApiBody.Of<TopicCreation>(),
+            new ApiAnswer(StatusCodes.Status201Created, Json, "Committed. 409 if the topic exists.")
+        );
         routes.MapModel(
             "POST",
             Topics,
             topics.CreateAsync,
             "Topics",
             "Create or validate a topic",
-            new ApiBody([Json], "topic_name, partitions_count, replication_factor, configs [{name, value}], validate_only."),
+            ApiBody.Of<CreateTopicBody>(),
             new ApiAnswer(StatusCodes.Status201Created, Json, "The topic; 200 with validate_only.")
         );
         routes.MapModel("GET", Topic, topics.GetAsync, "Topics", "Describe a topic", new TopicNeeds(AclOperation.Describe), operations);
@@ -61,7 +83,7 @@ internal static class TopicRoutes
             "Topics",
             "Add partitions",
             new TopicNeeds(AclOperation.Alter),
-            new ApiBody([Json], "partitions_count.")
+            ApiBody.Of<PartitionCountBody>()
         );
         routes.Map(
             "DELETE",
@@ -94,7 +116,7 @@ internal static class TopicRoutes
     {
         TopicConfigResource configs = routes.ServiceProvider.GetRequiredService<TopicConfigResource>();
         ConfigPreviewResource previews = routes.ServiceProvider.GetRequiredService<ConfigPreviewResource>();
-        var changes = new ApiBody([Json], "data [{name, value, operation SET or DELETE}].");
+        var changes = ApiBody.Of<AlterConfigsBody>("operation is SET (the default) or DELETE.");
         routes.MapModel(
             "GET",
             Topic + "/configs",
@@ -111,7 +133,7 @@ internal static class TopicRoutes
             "Configs",
             "Change configs atomically",
             new TopicNeeds(AclOperation.AlterConfigs),
-            new ApiBody([Json], "data [{name, value, operation SET or DELETE}], validate_only."),
+            ApiBody.Of<AlterConfigsBody>("operation is SET (the default) or DELETE."),
             Committed
         );
         routes.MapModel(
@@ -129,7 +151,7 @@ internal static class TopicRoutes
             "Configs",
             "Set a config",
             new TopicNeeds(AclOperation.AlterConfigs),
-            new ApiBody([Json], "value."),
+            ApiBody.Of<ConfigValueBody>(),
             Committed
         );
         routes.Map(
@@ -141,7 +163,14 @@ internal static class TopicRoutes
             new TopicNeeds(AclOperation.AlterConfigs),
             Committed
         );
-        routes.Map("GET", Cluster + "/topics/-/configs", configs.ListAllAsync, "Configs", "List all topics' configs", Routes.Ok);
+        routes.Map(
+            "GET",
+            Cluster + "/topics/-/configs",
+            configs.ListAllAsync,
+            "Configs",
+            "List all topics' configs",
+            Routes.Ok.Of<V3List<KafkaConfig>>()
+        );
         routes.MapModel(
             "POST",
             "/v1/topics/{topic}/configs:preview",
@@ -172,7 +201,12 @@ internal static class TopicRoutes
             replicas.GetOffsetAsync,
             "Topics",
             "Get a partition's start and end offsets",
-            new TopicNeeds(AclOperation.Describe)
+            new TopicNeeds(AclOperation.Describe),
+            new ApiParameter(
+                "offset_type",
+                ParameterKind.Text,
+                "earliest_and_latest (the default), earliest or latest. The response has both."
+            )
         );
         routes.MapModel(
             "GET",
@@ -226,8 +260,7 @@ internal static class TopicRoutes
             "Topics",
             "Raise the replication factor of all topics; repeat to see progress",
             new ClusterNeeds(AclOperation.Alter),
-            new ApiParameter("factor", "query", "The minimum number of replicas. Required."),
-            new ApiAnswer(StatusCodes.Status200OK, Json, "partitions_left.")
+            new ApiParameter("factor", ParameterKind.Number, "The minimum number of replicas. Required.")
         );
         routes.MapModel(
             "POST",
@@ -236,8 +269,7 @@ internal static class TopicRoutes
             "Topics",
             "Elect an out-of-sync leader when all in-sync replicas are lost",
             new ClusterNeeds(AclOperation.Alter),
-            new ApiParameter("accept_loss", "query", "true to elect; otherwise only reports what would be lost."),
-            new ApiAnswer(StatusCodes.Status200OK, Json, "elected, broker_id, end_offset, message.")
+            new ApiParameter("accept_loss", ParameterKind.Flag, "true to elect; otherwise only reports what would be lost.")
         );
         routes.MapModel(
             "POST",
@@ -247,7 +279,7 @@ internal static class TopicRoutes
             "Elect such a leader for every partition that needs one",
             new WorksWithoutAcls(),
             new ClusterNeeds(AclOperation.Alter),
-            new ApiParameter("accept_loss", "query", "true to elect; otherwise only reports what would be lost.")
+            new ApiParameter("accept_loss", ParameterKind.Flag, "true to elect; otherwise only reports what would be lost.")
         );
         PartitionInspectionResource inspection = routes.ServiceProvider.GetRequiredService<PartitionInspectionResource>();
         routes.MapModel(
@@ -257,8 +289,7 @@ internal static class TopicRoutes
             "Topics",
             "Find the first offset at or after a time, else the end offset",
             new TopicNeeds(AclOperation.Describe),
-            new ApiParameter("at", "query", "Milliseconds since 1970, 'earliest' or 'latest' (default)."),
-            new ApiAnswer(StatusCodes.Status200OK, Json, "topic, partition, offset.")
+            new ApiParameter("at", ParameterKind.Text, "Milliseconds since 1970, 'earliest' or 'latest' (default).")
         );
         routes.MapModel(
             "GET",
@@ -266,12 +297,7 @@ internal static class TopicRoutes
             inspection.VerifyAsync,
             "Topics",
             "Verify a partition's entire log on its leader",
-            new TopicNeeds(AclOperation.Describe),
-            new ApiAnswer(
-                StatusCodes.Status200OK,
-                Json,
-                "batches, size_bytes, and damage: [{from_offset, to_offset, file, position_bytes, reason}], empty if intact."
-            )
+            new TopicNeeds(AclOperation.Describe)
         );
     }
 
@@ -283,7 +309,7 @@ internal static class TopicRoutes
             TopicFiguresResource.ListAsync,
             "Figures",
             "List topics with size, rates and lag",
-            [new ApiParameter("internal", "query", "true includes the topics of the coordinators."), .. ListQuery.Parameters]
+            [new ApiParameter("internal", ParameterKind.Flag, "true includes the topics of the coordinators."), .. ListQuery.Parameters]
         );
         routes.MapQuery(
             "/v1/topics/{topic}",

@@ -9,10 +9,10 @@ internal static class UndoRoutes
     private const string Tag = "Undo";
     private const string One = "/v1/undo/{id}";
 
-    private static readonly ApiParameter NewName = new("as", "query", "Another name for a topic, or path for a subtree.");
+    private static readonly ApiParameter NewName = new("as", ParameterKind.Text, "Another name for a topic, or path for a subtree.");
     private static readonly ApiParameter Since = new(
         "since",
-        "query",
+        ParameterKind.Number,
         "Only the znodes deleted from this time on, in milliseconds since 1970."
     );
 
@@ -25,8 +25,12 @@ internal static class UndoRoutes
             context => context.WithEvents<UndoResource>().ListAsync(context),
             Tag,
             "List what can be undone, newest first",
-            new ApiParameter("kind", "query", "Only topic, group or znode."),
-            new ApiParameter("path", "query", "Only the deletions of this znode or its ancestors, however many others have followed.")
+            new ApiParameter("kind", ParameterKind.Text, "Only topic, group or znode."),
+            new ApiParameter(
+                "path",
+                ParameterKind.Text,
+                "Only the deletions of this znode or its ancestors, however many others have followed."
+            )
         );
         routes.MapQuery(One, context => context.WithEvents<UndoResource>().PlanAsync(context), Tag, "Preview an undo", NewName, Since);
         routes.MapModel(
@@ -38,7 +42,7 @@ internal static class UndoRoutes
             new CallerNeeded(),
             NewName,
             Since,
-            new ApiParameter("overwrite", "query", "true also replaces newer offsets.")
+            new ApiParameter("overwrite", ParameterKind.Flag, "true also replaces newer offsets.")
         );
         routes.Map(
             "DELETE",

@@ -16,7 +16,7 @@ internal static class V2Errors
             ErrorCode.UnknownMemberId.WireName(),
             40403,
             $"Consumer instance '{instance}' of the group '{group}' not found. "
-                + $"It was deleted, expired while idle, or belongs to another silo. Check its base_uri."
+                + $"It was deleted, expired while idle, or belongs to another silo. Check its address, or create it again."
         );
 
     /// <summary>The topic has no such partition.</summary>

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
@@ -42,20 +43,16 @@ internal sealed class V2ProduceResource(
 
     private async Task ProduceAsync(HttpContext context, TopicDescription topic, EmbeddedFormat format, int? partition)
     {
-        if (context.Request.ContentLength == 0)
-        {
-            RequestException.Throw(GatewayErrors.Unprocessable("Payload error. Request body is empty. Data is required."));
-        }
-        using JsonDocument body = await JsonDocument.ParseAsync(context.Request.Body, default, context.RequestAborted);
+        V2Records body = JsonBody.Require(await JsonBody.TryReadAsync<V2Records>(context, options.Value.ProduceRecordsMax));
         var schemas = new SchemaResolver(context, topic.Name);
         RecordEncoders encoders = format.ToSchemaType() is { } type
             ? await schemas.ResolveAsync(
-                SchemaChoice.OfV2(body.RootElement, "key", type),
-                SchemaChoice.OfV2(body.RootElement, "value", type)
+                SchemaChoice.OfV2(isKey: true, type, body.KeySchemaId, body.KeySchema),
+                SchemaChoice.OfV2(isKey: false, type, body.ValueSchemaId, body.ValueSchema)
             )
             : default;
         List<ProduceRecord> records = V2RecordParser.Parse(
-            body.RootElement,
+            body.Records,
             format,
             partition,
             options.Value.ProduceRecordsMax,
@@ -64,6 +61,14 @@ internal sealed class V2ProduceResource(
         );
         var producer = new TopicProducer(context.Complete(topic), appenders, time, schemas);
         ProduceOutcome[] outcomes = await Task.WhenAll(records.Select(producer.ProduceAsync));
-        await V2Json.AnswerAsync(context, writer => V2Json.WriteOutcomes(writer, outcomes, encoders));
+        await V2Json.AnswerAsync(
+            context,
+            new V2Reports([.. outcomes.Select(ReportOf)], encoders.Key?.Version.Id, encoders.Value?.Version.Id)
+        );
     }
+
+    private static V2Report ReportOf(ProduceOutcome outcome) =>
+        outcome.Error is { } error
+            ? new(null, null, error.ConfluentCode, error.Detail)
+            : new(outcome.Partition, outcome.Offset.Value, null, null);
 }

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
@@ -10,7 +11,7 @@ namespace StreamCoord.Gateway.Http.V2;
 internal static class V2RecordParser
 {
     /// <summary>Parses all records of a request.</summary>
-    /// <param name="body">The request's body: an object with 'records'.</param>
+    /// <param name="given">The request's records.</param>
     /// <param name="format">The encoding of keys and values.</param>
     /// <param name="partition">The partition that the path names; null when each record may name one.</param>
     /// <param name="recordsMax">The maximum number of records.</param>
@@ -18,7 +19,7 @@ internal static class V2RecordParser
     /// <param name="encoders">The schemas that the request selects.</param>
     /// <exception cref="RequestException">The body is invalid.</exception>
     public static List<ProduceRecord> Parse(
-        JsonElement body,
+        IReadOnlyList<V2Record> given,
         EmbeddedFormat format,
         int? partition,
         int recordsMax,
@@ -26,65 +27,44 @@ internal static class V2RecordParser
         RecordEncoders encoders
     )
     {
-        if (
-            body.ValueKind != JsonValueKind.Object
-            || !body.TryGetProperty("records", out JsonElement array)
-            || array.ValueKind != JsonValueKind.Array
-            || array.GetArrayLength() == 0
-        )
+        if (given.Count == 0)
         {
             throw new RequestException(GatewayErrors.Unprocessable("Payload error. 'records' is required: an array of records."));
         }
-        if (array.GetArrayLength() > recordsMax)
+        if (given.Count > recordsMax)
         {
             throw new RequestException(
                 GatewayErrors.Unprocessable(
                     string.Create(
                         CultureInfo.InvariantCulture,
-                        $"Payload error. There are {array.GetArrayLength()} records; "
+                        $"Payload error. There are {given.Count} records; "
                             + $"the limit is {recordsMax} ({HttpGatewayOptions.Section}:{nameof(HttpGatewayOptions.ProduceRecordsMax)})."
                     )
                 )
             );
         }
-        var records = new List<ProduceRecord>(array.GetArrayLength());
-        foreach (JsonElement record in array.EnumerateArray())
-        {
-            if (record.ValueKind != JsonValueKind.Object)
-            {
-                throw new RequestException(
-                    GatewayErrors.Unprocessable("Payload error. A record must be an object with 'key' and 'value'.")
-                );
-            }
-            records.Add(
-                new ProduceRecord(
-                    partition ?? ParsePartition(record),
-                    nowMs,
-                    ParseData(record, "key", format, encoders.Key),
-                    ParseData(record, "value", format, encoders.Value),
-                    [],
-                    null,
-                    null
-                )
-            );
-        }
-        return records;
+        return
+        [
+            .. given.Select(record => new ProduceRecord(
+                partition ?? PartitionOf(record),
+                nowMs,
+                ParseData(record.Key, "key", format, encoders.Key),
+                ParseData(record.Value, "value", format, encoders.Value),
+                [],
+                null,
+                null
+            )),
+        ];
     }
 
-    private static int? ParsePartition(JsonElement record)
-    {
-        if (!record.TryGetProperty("partition", out JsonElement partition) || partition.ValueKind == JsonValueKind.Null)
-        {
-            return null;
-        }
-        return partition.ValueKind == JsonValueKind.Number && partition.TryGetInt32(out int number) && number >= 0
-            ? number
-            : throw new RequestException(GatewayErrors.Unprocessable("Payload error. 'partition' must be a non-negative number."));
-    }
+    private static int? PartitionOf(V2Record record) =>
+        record.Partition < 0
+            ? throw new RequestException(GatewayErrors.Unprocessable("Payload error. 'partition' must be a non-negative number."))
+            : record.Partition;
 
-    private static byte[]? ParseData(JsonElement record, string member, EmbeddedFormat format, RecordEncoder? encoder)
+    private static byte[]? ParseData(JsonElement? part, string member, EmbeddedFormat format, RecordEncoder? encoder)
     {
-        if (!record.TryGetProperty(member, out JsonElement data) || data.ValueKind == JsonValueKind.Null)
+        if (part is not { } data)
         {
             return null;
         }
@@ -94,12 +74,7 @@ internal static class V2RecordParser
         }
         if (format == EmbeddedFormat.Json)
         {
-            using var buffer = new PooledBuffer();
-            using (var writer = new Utf8JsonWriter(buffer, JsonReply.WriterOptions))
-            {
-                data.WriteTo(writer);
-            }
-            return buffer.WrittenSpan.ToArray();
+            return ProxyJson.BytesOf(data);
         }
         return data.ValueKind == JsonValueKind.String && data.TryGetBytesFromBase64(out byte[]? bytes)
             ? bytes

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Security;
 
@@ -29,6 +30,7 @@ internal static class V2Routes
         services.AddSingleton<V2SubscriptionResource>();
         services.AddSingleton<V2PositionResource>();
         services.AddSingleton<V2RecordResource>();
+        services.AddSingleton<GroupConsumerResource>();
     }
 
     public static void MapV2Routes(this IEndpointRouteBuilder routes)
@@ -42,20 +44,29 @@ internal static class V2Routes
         V2ServiceResource service = routes.ServiceProvider.GetRequiredService<V2ServiceResource>();
         V2TopicResource topics = routes.ServiceProvider.GetRequiredService<V2TopicResource>();
         V2ProduceResource produce = routes.ServiceProvider.GetRequiredService<V2ProduceResource>();
-        var records = new ApiBody(
-            [MediaTypes.Binary, MediaTypes.Json],
-            "records [{key, value, partition}]: base64 or JSON, by content type."
+        var records = ApiBody.Of<V2Records>("Keys and values are base64 or JSON, by content type.", MediaTypes.Binary, MediaTypes.Json);
+        var produced = new ApiAnswer(StatusCodes.Status200OK, MediaTypes.Plain, "One result per record.").Of<V2Reports>();
+        routes.Map("GET", "/", V2ServiceResource.GetRootAsync, "v2", "Check that v2 is available", Ok.Of<Nothing>());
+        routes.Map(
+            "POST",
+            "/",
+            V2ServiceResource.GetRootAsync,
+            "v2",
+            "Check that v2 is available",
+            Ok.Of<Nothing>(),
+            new IgnoresUnknownNames()
         );
-        var produced = new ApiAnswer(
-            StatusCodes.Status200OK,
-            MediaTypes.Plain,
-            "offsets [{partition, offset, error_code, error}], one per record."
+        routes.Map(
+            "GET",
+            "/brokers",
+            service.ListBrokersAsync,
+            "v2",
+            "List the brokers",
+            new ClusterNeeds(AclOperation.Describe),
+            Ok.Of<V2Brokers>()
         );
-        routes.Map("GET", "/", V2ServiceResource.GetRootAsync, "v2", "Check that v2 is available", Ok);
-        routes.Map("POST", "/", V2ServiceResource.GetRootAsync, "v2", "Check that v2 is available", Ok);
-        routes.Map("GET", "/brokers", service.ListBrokersAsync, "v2", "List the brokers", new ClusterNeeds(AclOperation.Describe), Ok);
-        routes.Map("GET", "/topics", topics.ListAsync, "v2", "List topic names", Ok);
-        routes.Map("GET", Topic, topics.GetAsync, "v2", "Describe a topic", new TopicNeeds(AclOperation.Describe), Ok);
+        routes.Map("GET", "/topics", topics.ListAsync, "v2", "List topic names", Ok.Of<IReadOnlyList<string>>());
+        routes.Map("GET", Topic, topics.GetAsync, "v2", "Describe a topic", new TopicNeeds(AclOperation.Describe), Ok.Of<V2Topic>());
         routes.Map(
             "POST",
             Topic,
@@ -73,9 +84,17 @@ internal static class V2Routes
             "v2",
             "List a topic's partitions",
             new TopicNeeds(AclOperation.Describe),
-            Ok
+            Ok.Of<IReadOnlyList<V2Partition>>()
         );
-        routes.Map("GET", Partition, topics.GetPartitionAsync, "v2", "Describe a partition", new TopicNeeds(AclOperation.Describe), Ok);
+        routes.Map(
+            "GET",
+            Partition,
+            topics.GetPartitionAsync,
+            "v2",
+            "Describe a partition",
+            new TopicNeeds(AclOperation.Describe),
+            Ok.Of<V2Partition>()
+        );
         routes.Map(
             "POST",
             Partition,
@@ -93,7 +112,7 @@ internal static class V2Routes
             "v2",
             "Get a partition's start and end offsets",
             new TopicNeeds(AclOperation.Describe),
-            Ok
+            Ok.Of<V2OffsetRange>()
         );
     }
 
@@ -103,8 +122,8 @@ internal static class V2Routes
         V2SubscriptionResource subscriptions = routes.ServiceProvider.GetRequiredService<V2SubscriptionResource>();
         V2PositionResource positions = routes.ServiceProvider.GetRequiredService<V2PositionResource>();
         V2RecordResource records = routes.ServiceProvider.GetRequiredService<V2RecordResource>();
-        var partitions = new ApiBody([MediaTypes.Plain], "partitions [{topic, partition}].");
-        var offsets = new ApiBody([MediaTypes.Plain], "offsets [{topic, partition, offset}].");
+        var partitions = ApiBody.Of<PartitionsBody>("", MediaTypes.Plain);
+        var offsets = ApiBody.Of<SeekBody>("", MediaTypes.Plain);
         routes.Map(
             "POST",
             "/consumers/{group}",
@@ -112,13 +131,14 @@ internal static class V2Routes
             "v2",
             "Create a consumer on this silo",
             Member,
-            new ApiBody(
-                [MediaTypes.Plain],
-                "name, format (binary, json, avro, jsonschema or protobuf), "
-                    + "auto.offset.reset (latest, earliest or none), auto.commit.enable, "
-                    + "consumer.request.timeout.ms; all optional."
-            ),
-            new ApiAnswer(StatusCodes.Status200OK, MediaTypes.Plain, "instance_id, and base_uri for all further requests.")
+            ApiBody.Of<CreateConsumerBody>(
+                "format is binary, json, avro, jsonschema or protobuf, and auto.offset.reset is latest, earliest or none.",
+                MediaTypes.Plain
+            ) with
+            {
+                IsOptional = true,
+            },
+            new ApiAnswer(StatusCodes.Status200OK, MediaTypes.Plain, "instance_id, and base_uri for all further requests.").Of<V2Consumer>()
         );
         routes.Map("DELETE", Instance, consumers.DeleteAsync, "v2", "Delete a consumer; it leaves its group", Member, Done);
         routes.Map(
@@ -128,10 +148,18 @@ internal static class V2Routes
             "v2",
             "Subscribe to topics",
             Member,
-            new ApiBody([MediaTypes.Plain], "topics [name], or topic_pattern: a regular expression for whole names."),
+            ApiBody.Of<SubscriptionBody>("topics, or a regular expression for whole names.", MediaTypes.Plain),
             Done
         );
-        routes.Map("GET", Instance + "/subscription", subscriptions.GetSubscriptionAsync, "v2", "Get the subscription", Member, Ok);
+        routes.Map(
+            "GET",
+            Instance + "/subscription",
+            subscriptions.GetSubscriptionAsync,
+            "v2",
+            "Get the subscription",
+            Member,
+            Ok.Of<SubscriptionBody>()
+        );
         routes.Map("DELETE", Instance + "/subscription", subscriptions.UnsubscribeAsync, "v2", "Unsubscribe", Member, Done);
         routes.Map(
             "POST",
@@ -143,7 +171,15 @@ internal static class V2Routes
             partitions,
             Done
         );
-        routes.Map("GET", Instance + "/assignments", subscriptions.GetAssignmentAsync, "v2", "Get the assignment", Member, Ok);
+        routes.Map(
+            "GET",
+            Instance + "/assignments",
+            subscriptions.GetAssignmentAsync,
+            "v2",
+            "Get the assignment",
+            Member,
+            Ok.Of<PartitionsBody>()
+        );
         routes.Map("POST", Instance + "/positions", positions.SeekAsync, "v2", "Seek to offsets", Member, offsets, Done);
         routes.Map(
             "POST",
@@ -173,16 +209,18 @@ internal static class V2Routes
             "Fetch records",
             Member,
             RecordTransfer.Out,
-            new ApiParameter("timeout", "query", "Time to wait for records: 0 to 30000 ms. Default: the consumer's setting."),
-            new ApiParameter("max_bytes", "query", "Approximate limit on key and value bytes. At least one record is returned."),
+            new ApiParameter("timeout", ParameterKind.Number, "Time to wait for records: 0 to 30000 ms. Default: the consumer's setting."),
+            new ApiParameter(
+                "max_bytes",
+                ParameterKind.Number,
+                "Approximate limit on key and value bytes. At least one record is returned."
+            ),
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
-            new ApiAnswer(
-                StatusCodes.Status200OK,
-                MediaTypes.Binary,
-                "[{topic, key, value, partition, offset}], base64 or JSON, by consumer format."
-            )
+            new ApiAnswer(StatusCodes.Status200OK, MediaTypes.Binary, "Keys and values are base64 or JSON, by the consumer's format.").Of<
+                IReadOnlyList<V2ConsumedRecord>
+            >()
         );
         routes.Map(
             "POST",
@@ -191,9 +229,22 @@ internal static class V2Routes
             "v2",
             "Commit the given last processed offsets, or all fetched records",
             Member,
-            new ApiBody([MediaTypes.Plain], "offsets [{topic, partition, offset, metadata}], or nothing."),
-            new ApiAnswer(StatusCodes.Status200OK, MediaTypes.Plain, "Committed.")
+            ApiBody.Of<OffsetsBody>("Can be left out.", MediaTypes.Plain) with
+            {
+                IsOptional = true,
+            },
+            new ApiParameter("async", ParameterKind.Flag, "The response waits for the commit in either case."),
+            new ApiAnswer(StatusCodes.Status200OK, MediaTypes.Plain, "Committed.").Of<IReadOnlyList<OffsetBody>>()
         );
-        routes.Map("GET", Instance + "/offsets", positions.GetCommittedAsync, "v2", "Get committed offsets", Member, partitions, Ok);
+        routes.Map(
+            "GET",
+            Instance + "/offsets",
+            positions.GetCommittedAsync,
+            "v2",
+            "Get committed offsets",
+            Member,
+            partitions,
+            Ok.Of<OffsetsBody>()
+        );
     }
 }

@@ -14,15 +14,7 @@ internal sealed class V2TopicResource(IGrainFactory grains, PartitionReads reads
         [
             .. (await TopicCatalogue.ListAsync(grains)).Where(topic => context.AllowsTopic(AclOperation.Describe, topic.Name)),
         ];
-        await V2Json.AnswerAsync(context, writer =>
-        {
-            writer.WriteStartArray();
-            foreach (TopicDescription topic in topics)
-            {
-                writer.WriteStringValue(topic.Name);
-            }
-            writer.WriteEndArray();
-        });
+        await V2Json.AnswerAsync<IReadOnlyList<string>>(context, [.. topics.Select(topic => topic.Name)]);
     }
 
     public async Task GetAsync(HttpContext context)
@@ -30,19 +22,19 @@ internal sealed class V2TopicResource(IGrainFactory grains, PartitionReads reads
         TopicDescription topic = await DescribeAsync(context);
         IReadOnlyDictionary<string, string> set = context.Complete(topic).Configs;
         var configs = TopicConfigs.All.ToDictionary(config => config.Name, config => TopicConfigs.Value(set, config.Name));
-        await AnswerAsync(context, new V2Topic(topic.Name, configs, [.. topic.Partitions.Select(ModelOf)]));
+        await V2Json.AnswerAsync(context, new V2Topic(topic.Name, configs, [.. topic.Partitions.Select(ModelOf)]));
     }
 
     public async Task ListPartitionsAsync(HttpContext context)
     {
         TopicDescription topic = await DescribeAsync(context);
-        await AnswerAsync<IReadOnlyList<V2Partition>>(context, [.. topic.Partitions.Select(ModelOf)]);
+        await V2Json.AnswerAsync<IReadOnlyList<V2Partition>>(context, [.. topic.Partitions.Select(ModelOf)]);
     }
 
     public async Task GetPartitionAsync(HttpContext context)
     {
         PartitionAssignment partition = V2Topics.PartitionOf(context, await DescribeAsync(context));
-        await AnswerAsync(context, ModelOf(partition));
+        await V2Json.AnswerAsync(context, ModelOf(partition));
     }
 
     public async Task GetOffsetsAsync(HttpContext context)
@@ -51,13 +43,7 @@ internal sealed class V2TopicResource(IGrainFactory grains, PartitionReads reads
         var wanted = new TopicPartition(topic.Name, V2Topics.PartitionOf(context, topic).Partition);
         Offset beginning = await reads.RequireOffsetAsync(wanted, OffsetTimestamps.Earliest, context.RequestAborted);
         Offset end = await reads.RequireOffsetAsync(wanted, OffsetTimestamps.Latest, context.RequestAborted);
-        await V2Json.AnswerAsync(context, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteNumber("beginning_offset", beginning.Value);
-            writer.WriteNumber("end_offset", end.Value);
-            writer.WriteEndObject();
-        });
+        await V2Json.AnswerAsync(context, new V2OffsetRange(beginning.Value, end.Value));
     }
 
     private Task<TopicDescription> DescribeAsync(HttpContext context) => V2Topics.DescribeAsync(grains, V2Topics.NameOf(context));
@@ -74,7 +60,4 @@ internal sealed class V2TopicResource(IGrainFactory grains, PartitionReads reads
                 )),
             ]
         );
-
-    private static Task AnswerAsync<T>(HttpContext context, T model) =>
-        JsonReply.WriteModelAsync(context, model, MediaTypes.AnswerTo(context.Request));
 }

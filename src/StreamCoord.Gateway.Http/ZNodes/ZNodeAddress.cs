@@ -13,19 +13,19 @@ internal static class ZNodeAddress
     private const string Prefix = "/v1/znodes";
 
     /// <summary>Returns the znode path, percent-decoded once but not validated.</summary>
-    public static string PathOf(HttpContext context)
+    public static string PathOf(HttpContext context, string prefix = Prefix)
     {
         ReadOnlySpan<char> address = RequestTarget.Path(context);
         if (
-            !address.StartsWith(Prefix, StringComparison.OrdinalIgnoreCase)
-            || (address.Length > Prefix.Length && address[Prefix.Length] != '/')
+            !address.StartsWith(prefix, StringComparison.OrdinalIgnoreCase)
+            || (address.Length > prefix.Length && address[prefix.Length] != '/')
         )
         {
             RequestException.Throw(
-                ZNodeErrors.BadArguments($"A znode URL must start with the literal prefix {Prefix}, followed by the znode's path.")
+                ZNodeErrors.BadArguments($"A znode URL must start with the literal prefix {prefix}, followed by the znode's path.")
             );
         }
-        return address.Length == Prefix.Length ? "/" : Decode(address[Prefix.Length..]);
+        return address.Length == prefix.Length ? "/" : Decode(address[prefix.Length..]);
     }
 
     /// <summary>Returns a znode's percent-encoded URL path.</summary>

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Http.Features;
 using StreamCoord.Records;
+using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;
 
@@ -19,17 +20,32 @@ internal static class ZNodeBody
         using var body = new PooledBuffer();
         try
         {
-            int count;
-            do
-            {
-                count = await context.Request.Body.ReadAsync(body.GetMemory(), context.RequestAborted);
-                body.Advance(count);
-            } while (count > 0);
+            await JsonBody.CopyAsync(context, body);
         }
         catch (BadHttpRequestException exception) when (exception.StatusCode == StatusCodes.Status413PayloadTooLarge)
         {
             RequestException.Throw(ZNodeErrors.TooLarge(tooLarge));
         }
         return body.WrittenSpan.ToArray();
+    }
+
+    /// <summary>Parses a JSON body. An error has ZooKeeper's code, like the others of these routes.</summary>
+    public static T? Parse<T>(byte[] body, int itemsMax = 0)
+        where T : class
+    {
+        try
+        {
+            return body.Length == 0 ? null : RequestModels.Parse<T>(body, itemsMax);
+        }
+        catch (RequestException refusal) when (refusal.Error.Status != StatusCodes.Status413PayloadTooLarge)
+        {
+            throw new RequestException(
+                refusal.Error with
+                {
+                    Status = StatusCodes.Status400BadRequest,
+                    Code = nameof(ZNodeError.MarshallingError),
+                }
+            );
+        }
     }
 }

@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Api.Models;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;
@@ -12,7 +13,7 @@ internal sealed class ZNodeMultiResource(ZNodeRequests requests, ZNodeOptions op
     /// <summary>More operations than a ZooKeeper client's request of 1 MiB can hold.</summary>
     private const int OperationsOfABody = 65_536;
 
-    public async Task PostAsync(HttpContext context)
+    public async Task<OpResults> PostAsync(HttpContext context)
     {
         long bodyBytesMax =
             (options.MultiBytesMax / 3L * 4L) + ((long)Math.Min(options.MultiOperationsMax, OperationsOfABody) * OperationOverheadBytes);
@@ -26,14 +27,10 @@ internal sealed class ZNodeMultiResource(ZNodeRequests requests, ZNodeOptions op
                     + $"Send less at a time."
             )
         );
-        IReadOnlyList<WriteOperation> operations = MultiBody.Read(body, options);
-        ZNodeCaller caller = await requests.CallerAsync(context);
-        ZNodeReply reply = await requests.SendAsync(context, caller, new MultiOperation(operations));
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            writer.WriteStartObject();
-            ZNodeJson.WriteResults(writer, operations, reply.Results ?? []);
-            writer.WriteEndObject();
-        });
+        IReadOnlyList<MultiOp> ops = ZNodeBody.Parse<MultiOps>(body, options.MultiOperationsMax)?.Ops
+            ?? throw new RequestException(ZNodeErrors.Of(ZNodeError.MarshallingError, """The body is empty; expected {"ops":[…]}."""));
+        var multi = new MultiOperation(MultiBody.OperationsOf(ops, options));
+        ZNodeReply reply = await requests.SendAsync(context, await requests.CallerAsync(context), multi);
+        return new OpResults(MultiBody.ResultsOf(ops, reply));
     }
 }

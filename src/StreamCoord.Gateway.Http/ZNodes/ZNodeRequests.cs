@@ -206,16 +206,16 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
         if (reply.Results is { } results && !reply.IsOk)
         {
             throw new RequestException(
-                ZNodeErrors.Of(reply.Error, reply.Message) with
-                {
-                    Results = [.. results.Select(result => result.Error.ToString())],
-                }
+                ZNodeErrors
+                    .Of(reply.Error, reply.Message)
+                    .With(problem => problem with { Results = [.. results.Select(result => result.Error.ToString())] })
             );
         }
         ZNodeErrors.ThrowIfFailed(reply);
     }
 
-    private async Task SyncAsync(CancellationToken stop)
+    /// <summary>Waits until this silo has applied every write that was committed before the call.</summary>
+    public async Task SyncAsync(CancellationToken stop)
     {
         try
         {

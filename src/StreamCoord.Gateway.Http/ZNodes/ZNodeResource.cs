@@ -1,4 +1,5 @@
 using System.Globalization;
+using StreamCoord.Api.Models;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;
@@ -13,6 +14,10 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
         string? view = HttpMethods.IsHead(context.Request.Method)
             ? ZNodeParameters.View(context, "children", AclView, "stat")
             : ZNodeParameters.View(context, "children", AclView, "stat", "watch");
+        if (view != "watch")
+        {
+            RequireAbsent(context, "mode", "view=watch");
+        }
         string path = requests.Path(context);
         return view switch
         {
@@ -26,7 +31,6 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
 
     public async Task CreateAsync(HttpContext context)
     {
-        ZNodeParameters.View(context);
         (CreateMode mode, long ttlMs) = ZNodeParameters.Mode(context);
         IReadOnlyList<AclEntry> acl = ZNodeParameters.Acl(context) ?? AclEntry.Open;
 
@@ -51,6 +55,10 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
     public async Task SetAsync(HttpContext context)
     {
         bool setsAcl = ZNodeParameters.View(context, AclView) is not null;
+        if (!setsAcl)
+        {
+            RequireAbsent(context, "acl", "view=acl");
+        }
         string path = requests.Path(context);
         int version = ZNodeParameters.ExpectedVersion(context);
         ZNodeCaller caller = await requests.CallerAsync(context);
@@ -70,7 +78,6 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
 
     public async Task DeleteAsync(HttpContext context)
     {
-        ZNodeParameters.View(context);
         string path = requests.Path(context);
         int version = ZNodeParameters.ExpectedVersion(context);
         ZNodeCaller caller = await requests.CallerAsync(context);
@@ -92,24 +99,21 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
                 _ => reply.Stat?.Version,
             }
         );
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer =>
-        {
-            switch (operation)
+        await (
+            operation switch
             {
-                case GetDataOperation:
-                    ZNodeJson.WriteZNode(writer, path, reply);
-                    break;
-                case GetChildrenOperation:
-                    ZNodeJson.WriteChildren(writer, reply);
-                    break;
-                case GetAclOperation:
-                    ZNodeJson.WriteAcl(writer, reply);
-                    break;
-                default:
-                    ZNodeJson.WritePathAndStat(writer, path, reply);
-                    break;
+                GetDataOperation => JsonReply.WriteModelAsync(context, ZNodeModels.WithData(path, reply)),
+                GetChildrenOperation => JsonReply.WriteModelAsync(
+                    context,
+                    new ZNodeChildren(ZNodeModels.NamesOf(reply), ZNodeModels.StatOf(reply))
+                ),
+                GetAclOperation => JsonReply.WriteModelAsync(
+                    context,
+                    new ZNodeAcl([.. reply.Acl!.Select(AclText.Format)], ZNodeModels.StatOf(reply))
+                ),
+                _ => JsonReply.WriteModelAsync(context, new ZNodeWithStat(path, ZNodeModels.StatOf(reply))),
             }
-        });
+        );
     }
 
     private Task<byte[]> ReadDataAsync(HttpContext context)
@@ -129,7 +133,8 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
     private static Task AnswerAsync(HttpContext context, int status, string path, ZNodeReply reply, bool isAcl = false)
     {
         SetETag(context, isAcl ? reply.Stat?.Aversion : reply.Stat?.Version);
-        return JsonReply.WriteAsync(context, status, writer => ZNodeJson.WritePathAndStat(writer, path, reply));
+        context.Response.StatusCode = status;
+        return JsonReply.WriteModelAsync(context, new ZNodeWithStat(path, ZNodeModels.StatOf(reply)));
     }
 
     private static void SetETag(HttpContext context, int? version)
@@ -137,6 +142,14 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
         if (version is { } number)
         {
             context.Response.Headers.ETag = string.Create(CultureInfo.InvariantCulture, $"\"{number}\"");
+        }
+    }
+
+    private static void RequireAbsent(HttpContext context, string name, string view)
+    {
+        if (context.Request.Query.ContainsKey(name))
+        {
+            RequestException.Throw(ZNodeErrors.BadArguments($"The parameter {name} has an effect only with {view}. Add that, or omit it."));
         }
     }
 }

@@ -1,5 +1,6 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
+using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Security;
 using StreamCoord.Security;
 
@@ -14,16 +15,16 @@ internal static class ZNodeRoutes
     private const string Browser = "Browsing znodes";
 
     private static readonly ClusterNeeds Describe = new(AclOperation.Describe);
-    private static readonly ApiParameter Path = new("path", "query", "The znode. Default: the root.");
-    private static readonly ApiParameter Version = new("zxid", "query", "The zxid of a version in the znode's history.");
+    private static readonly ApiParameter Path = new("path", ParameterKind.Text, "The znode. Default: the root.");
+    private static readonly ApiParameter Version = new("zxid", ParameterKind.Text, "The zxid of a version in the znode's history.");
     private static readonly ApiAnswer Committed = new(StatusCodes.Status204NoContent, null, "Committed.");
 
     /// <summary>The parameters that identify the caller of a znode request.</summary>
     private static readonly object[] Identity =
     [
-        new ApiParameter("session", "query", "Session id (0x…). Counts as a heartbeat."),
-        new ApiParameter("X-Session-Password", "header", "The session's password, in base64."),
-        new ApiParameter("Authorization", "header", "Basic credentials for the digest scheme."),
+        new ApiParameter("session", ParameterKind.Text, "Session id (0x…). Counts as a heartbeat."),
+        new ApiParameter("X-Session-Password", ParameterKind.Header, "The session's password, in base64."),
+        new ApiParameter("Authorization", ParameterKind.Header, "Basic credentials for the digest scheme."),
     ];
 
     public static void AddZNodeRoutes(this IServiceCollection services)
@@ -37,6 +38,7 @@ internal static class ZNodeRoutes
         services.AddSingleton<TransactionProducers>();
         services.AddSingleton<TransactionResource>();
         services.AddSingleton<SessionResource>();
+        services.AddSingleton<LockHoldResource>();
         services.AddOnDemand<ClusterSessionResource>();
         services.AddOnDemand<LockResource>();
         services.AddOnDemand<TreeResource>();
@@ -50,6 +52,7 @@ internal static class ZNodeRoutes
         MapZNodes(routes);
         MapTransactions(routes);
         MapSessions(routes);
+        MapLocks(routes);
         MapSessionsAndLocks(routes);
         MapTree(routes);
         MapHistory(routes);
@@ -62,18 +65,26 @@ internal static class ZNodeRoutes
         ZNodeMultiResource multi = routes.ServiceProvider.GetRequiredService<ZNodeMultiResource>();
         object[] reading =
         [
-            new ApiParameter("view", "query", "'stat', 'children', 'acl' or 'watch' (server-sent events). Default: data and Stat."),
-            new ApiParameter("min_zxid", "query", "Wait until this silo has applied the zxid, such as 0x100000002; 503 after 10 s."),
-            new ApiParameter("sync", "query", "'true': see all writes committed before the request."),
+            new ApiParameter(
+                "view",
+                ParameterKind.Text,
+                "'stat', 'children', 'acl' or 'watch' (server-sent events). Default: data and Stat."
+            ),
+            new ApiParameter(
+                "min_zxid",
+                ParameterKind.Text,
+                "Wait until this silo has applied the zxid, such as 0x100000002; 503 after 10 s."
+            ),
+            new ApiParameter("sync", ParameterKind.Flag, "'true': see all writes committed before the request."),
             .. Identity,
         ];
-        var version = new ApiParameter("If-Match", "header", "Expected version, such as \"3\". Default: any.");
+        var version = new ApiParameter("If-Match", ParameterKind.Header, "Expected version, such as \"3\". Default: any.");
         var acl = new ApiParameter(
             "acl",
-            "query",
+            ParameterKind.Texts,
             "scheme:id:permissions (cdrwa), comma-separated or repeated. Default: world:anyone:cdrwa."
         );
-        var data = new ApiBody(["application/octet-stream"], "Raw data of any content type.");
+        var data = new ApiBody(["application/octet-stream"], "Raw data of any content type.") { IsOptional = true };
         routes.Map(
             "GET",
             ZNode,
@@ -82,9 +93,16 @@ internal static class ZNodeRoutes
             "Read or watch a znode",
             [
                 .. reading,
-                new ApiParameter("mode", "query", "With view=watch: 'data' (default), 'children' or 'recursive'."),
-                new ApiParameter("Last-Event-ID", "header", "With view=watch: the event id to resume after; 410 if too old."),
-                new ApiAnswer(StatusCodes.Status200OK, Json, "The znode. The ETag is its version, X-Zxid the last applied transaction."),
+                new ApiParameter("mode", ParameterKind.Text, "With view=watch: 'data' (default), 'children' or 'recursive'."),
+                new ApiParameter("Last-Event-ID", ParameterKind.Header, "With view=watch: the event id to resume after; 410 if too old."),
+                new ApiAnswer(
+                    StatusCodes.Status200OK,
+                    Json,
+                    "The znode. The ETag is its version, X-Zxid the last applied transaction."
+                ).Of<ZNodeWithData>() with
+                {
+                    Views = [typeof(ZNodeWithStat), typeof(ZNodeChildren), typeof(ZNodeAcl)],
+                },
             ]
         );
         routes.Map(
@@ -104,15 +122,15 @@ internal static class ZNodeRoutes
             [
                 new ApiParameter(
                     "mode",
-                    "query",
+                    ParameterKind.Text,
                     "'persistent' (default), 'ephemeral', 'persistent_sequential', 'ephemeral_sequential', 'container', "
                         + "'ttl' or 'ttl_sequential'."
                 ),
-                new ApiParameter("ttl_ms", "query", "For ttl modes: delete after this long unchanged and childless."),
+                new ApiParameter("ttl_ms", ParameterKind.Number, "For ttl modes: delete after this long unchanged and childless."),
                 acl,
                 .. Identity,
                 data,
-                new ApiAnswer(StatusCodes.Status201Created, Json, "Its path, also as Location, and its Stat."),
+                new ApiAnswer(StatusCodes.Status201Created, Json, "Its path, also as Location, and its Stat.").Of<ZNodeWithStat>(),
             ]
         );
         routes.Map(
@@ -122,12 +140,16 @@ internal static class ZNodeRoutes
             "Znodes",
             "Set a znode's data or ACL",
             [
-                new ApiParameter("view", "query", "'acl': set the ACL from the acl parameter. No body; If-Match is the aversion."),
+                new ApiParameter(
+                    "view",
+                    ParameterKind.Text,
+                    "'acl': set the ACL from the acl parameter. No body; If-Match is the aversion."
+                ),
                 version,
                 acl,
                 .. Identity,
                 data,
-                new ApiAnswer(StatusCodes.Status200OK, Json, "The new Stat."),
+                new ApiAnswer(StatusCodes.Status200OK, Json, "The new Stat.").Of<ZNodeWithStat>(),
             ]
         );
         routes.Map(
@@ -138,7 +160,7 @@ internal static class ZNodeRoutes
             "Delete a znode without children",
             [version, .. Identity, new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")]
         );
-        routes.Map(
+        routes.MapModel(
             "POST",
             "/v1/znodes:multi",
             multi.PostAsync,
@@ -146,11 +168,7 @@ internal static class ZNodeRoutes
             "Apply several changes atomically",
             [
                 .. Identity,
-                new ApiBody(
-                    [Json],
-                    "ops: [{op: create, set, delete or check; path; data_base64; version; for create mode, ttl_ms and acl: "
-                        + "[scheme:id:permissions]}]."
-                ),
+                ApiBody.Of<MultiOps>("op is create, set, delete or check. mode, ttl_ms and acl are for create."),
                 new ApiAnswer(StatusCodes.Status200OK, Json, "results: path and Stat per operation. An error lists each operation's code."),
             ]
         );
@@ -159,7 +177,7 @@ internal static class ZNodeRoutes
     private static void MapTransactions(IEndpointRouteBuilder routes)
     {
         TransactionResource transactions = routes.ServiceProvider.GetRequiredService<TransactionResource>();
-        routes.Map(
+        routes.MapModel(
             "POST",
             Routes.Transactions,
             transactions.PostAsync,
@@ -168,7 +186,7 @@ internal static class ZNodeRoutes
             [
                 RecordTransfer.In,
                 .. Identity,
-                new ApiBody([Json], "records: [{topic, the fields of /v3/…/records}]; ops: as for /v1/znodes:multi."),
+                ApiBody.Of<TransactionBody>("Records are those of v3, and operations those of a multi."),
                 new ApiAnswer(
                     StatusCodes.Status200OK,
                     Json,
@@ -183,20 +201,23 @@ internal static class ZNodeRoutes
     {
         SessionResource sessions = routes.ServiceProvider.GetRequiredService<SessionResource>();
         ApiParameter password = Identity.OfType<ApiParameter>().Single(parameter => parameter.Name == "X-Session-Password");
-        routes.Map(
+        routes.MapModel(
             "POST",
             "/v1/sessions",
             sessions.OpenAsync,
             "Sessions",
             "Open a session",
-            new ApiBody([Json], "timeout_ms: session timeout, clamped by the silo. 30000 with an empty body."),
+            ApiBody.Of<SessionCreation>("The silo clamps the timeout. The default is 30000.") with
+            {
+                IsOptional = true,
+            },
             new ApiAnswer(
                 StatusCodes.Status201Created,
                 Json,
                 "Its id, also as Location, its password in base64 and the negotiated timeout."
             )
         );
-        routes.Map(
+        routes.MapModel(
             "GET",
             Session,
             sessions.GetAsync,
@@ -205,7 +226,7 @@ internal static class ZNodeRoutes
             password,
             new ApiAnswer(StatusCodes.Status200OK, Json, "The session. Counts as a heartbeat.")
         );
-        routes.Map(
+        routes.MapModel(
             "PUT",
             Session,
             sessions.HeartbeatAsync,
@@ -223,6 +244,25 @@ internal static class ZNodeRoutes
             password,
             new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")
         );
+    }
+
+    private static void MapLocks(IEndpointRouteBuilder routes)
+    {
+        const string Lock = LockHoldResource.Prefix + "/{**path}";
+        LockHoldResource locks = routes.ServiceProvider.GetRequiredService<LockHoldResource>();
+        routes.MapModel(
+            "POST",
+            Lock,
+            locks.AcquireAsync,
+            "Locks",
+            "Take a lock for a session",
+            [
+                new ApiParameter("wait_ms", ParameterKind.Number, "How long to wait for it: up to 30000, default 0."),
+                .. Identity,
+                new ApiAnswer(StatusCodes.Status200OK, Json, "The session holds it. 409 if another does."),
+            ]
+        );
+        routes.Map("DELETE", Lock, locks.ReleaseAsync, "Locks", "Release a lock, if the session holds it", [.. Identity, Committed]);
     }
 
     private static void MapSessionsAndLocks(IEndpointRouteBuilder routes)
@@ -269,7 +309,7 @@ internal static class ZNodeRoutes
             Browser,
             "Describe a znode",
             Path,
-            new ApiParameter("data_bytes", "query", "Bytes to return of the data: 0 to 1048576, default 65536.")
+            new ApiParameter("data_bytes", ParameterKind.Number, "Bytes to return of the data: 0 to 1048576, default 65536.")
         );
         routes.MapQuery(
             "/v1/tree/children",
@@ -303,9 +343,9 @@ internal static class ZNodeRoutes
             "Import znodes with their versions, zxids and times: all or none",
             new ClusterNeeds(AclOperation.Alter),
             RequestLimits.StreamedBody.Instance,
-            new ApiParameter("zxid", "query", "The source's newest zxid. Required."),
-            new ApiParameter("count", "query", "The number of znodes in the body. Required."),
-            new ApiParameter("dry_run", "query", "true to check without writing."),
+            new ApiParameter("zxid", ParameterKind.Text, "The source's newest zxid. Required."),
+            new ApiParameter("count", ParameterKind.Number, "The number of znodes in the body. Required."),
+            new ApiParameter("dry_run", ParameterKind.Flag, "true to check without writing."),
             new ApiBody(
                 ["application/x-ndjson"],
                 "One znode per line, parents first: path, data in base64, acl as a list of permissions, scheme and id, and the numbers "
@@ -321,7 +361,7 @@ internal static class ZNodeRoutes
             Browser,
             "List the versions of a znode, also of a deleted one",
             Path,
-            new ApiParameter("since", "query", "Milliseconds since 1970. Default: 24 hours ago.")
+            new ApiParameter("since", ParameterKind.Number, "Milliseconds since 1970. Default: 24 hours ago.")
         );
         routes.Map(
             "GET",
@@ -343,7 +383,7 @@ internal static class ZNodeRoutes
             new CallerNeeded(),
             Path,
             Version,
-            new ApiParameter("version", "query", "The expected current version. Omit it to recreate a deleted znode."),
+            new ApiParameter("version", ParameterKind.Number, "The expected current version. Omit it to recreate a deleted znode."),
             Committed
         );
     }

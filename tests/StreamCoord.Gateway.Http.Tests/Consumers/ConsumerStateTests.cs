@@ -100,7 +100,7 @@ public sealed class ConsumerStateTests
                     _ = mayMove ? advancedCount++ : refusedCount++;
                     if (mayMove && random.Next(4) == 0)
                     {
-                        state.Retract(plan, next);
+                        state.Retract([(plan, next)]);
                     }
                     else if (mayMove)
                     {

@@ -17,7 +17,7 @@ internal sealed class FakeCoordination : ICoordination
     public ConcurrentQueue<(ZNodeCaller Caller, ZNodeOperation Operation)> Requests { get; } = new();
 
     /// <summary>Produces the reply to an operation.</summary>
-    public Func<ZNodeOperation, ZNodeReply> Answer { get; set; } = _ => new ZNodeReply();
+    public Func<ZNodeOperation, ZNodeReply> Answer { get; set; } = _ => new ZNodeReply { Stat = default(ZNodeStat) };
 
     /// <summary>Thrown by every request, when set.</summary>
     public Exception? Failure { get; set; }

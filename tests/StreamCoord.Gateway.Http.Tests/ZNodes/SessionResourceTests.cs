@@ -53,14 +53,14 @@ public sealed class SessionResourceTests
 
     [Theory]
     [InlineData("[]")]
-    [InlineData("""{"timeout_ms":0}""")]
+    [InlineData("""{"timeout_ms":0}""", "BadArguments")]
     [InlineData("""{"timeout_ms":"5"}""")]
     [InlineData("""{"timeout_ms":2147483648}""")]
     [InlineData("""{"timeout":5}""")]
-    public async Task What_cannot_be_a_timeout_is_refused(string body)
+    public async Task What_cannot_be_a_timeout_is_refused(string body, string code = "MarshallingError")
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
-        (await host.JsonAsync(HttpMethod.Post, "/v1/sessions", body)).Problem(400, "BadArguments");
+        (await host.JsonAsync(HttpMethod.Post, "/v1/sessions", body)).Problem(400, code);
     }
 
     [Fact]

@@ -49,12 +49,12 @@ public sealed class ZNodeResourceTests
     public async Task Data_that_is_not_text_or_is_null_is_shown_so()
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
-        host.Coordination.Answer = _ => new ZNodeReply { Data = new byte[] { 0xff } };
-        Assert.Equal("""{"path":"/","data_base64":"/w=="}""", (await host.GetAsync("/v1/znodes/")).Body);
-        host.Coordination.Answer = _ => new ZNodeReply();
-        Assert.Equal("""{"path":"/","data_base64":null}""", (await host.GetAsync("/v1/znodes")).Body);
-        host.Coordination.Answer = _ => new ZNodeReply { Data = Array.Empty<byte>() };
-        Assert.Equal("""{"path":"/","data_base64":"","text":""}""", (await host.GetAsync("/v1/znodes/")).Body);
+        host.Coordination.Answer = _ => new ZNodeReply { Stat = Stat, Data = new byte[] { 0xff } };
+        Assert.Equal($$"""{"path":"/","data_base64":"/w==",{{StatJson}}}""", (await host.GetAsync("/v1/znodes/")).Body);
+        host.Coordination.Answer = _ => new ZNodeReply { Stat = Stat };
+        Assert.Equal($$"""{"path":"/","data_base64":null,{{StatJson}}}""", (await host.GetAsync("/v1/znodes")).Body);
+        host.Coordination.Answer = _ => new ZNodeReply { Stat = Stat, Data = Array.Empty<byte>() };
+        Assert.Equal($$"""{"path":"/","data_base64":"","text":"",{{StatJson}}}""", (await host.GetAsync("/v1/znodes/")).Body);
     }
 
     [Fact]
@@ -83,7 +83,7 @@ public sealed class ZNodeResourceTests
             (acl.Body, aclResponse.Header("ETag"))
         );
         (await host.GetAsync("/v1/znodes/a?view=data")).Problem(400, "BadArguments");
-        (await host.ZNodeAsync("DELETE", "/v1/znodes/a?view=acl")).Answer.Problem(400, "BadArguments");
+        (await host.ZNodeAsync("DELETE", "/v1/znodes/a?view=acl")).Answer.Problem(400, "INVALID_REQUEST");
     }
 
     [Fact]
@@ -157,11 +157,11 @@ public sealed class ZNodeResourceTests
     [InlineData("?mode=persistent&mode=container")]
     [InlineData("?session=12")]
     [InlineData("?session=0x0")]
-    [InlineData("?view=acl")]
-    public async Task A_create_that_contradicts_itself_is_refused_before_anything_is_asked(string query)
+    [InlineData("?view=acl", "INVALID_REQUEST")]
+    public async Task A_create_that_contradicts_itself_is_refused_before_anything_is_asked(string query, string code = "BadArguments")
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
-        (await host.ZNodeAsync("POST", $"/v1/znodes/a{query}", [])).Answer.Problem(400, "BadArguments");
+        (await host.ZNodeAsync("POST", $"/v1/znodes/a{query}", [])).Answer.Problem(400, code);
         Assert.Empty(host.Coordination.Requests);
     }
 

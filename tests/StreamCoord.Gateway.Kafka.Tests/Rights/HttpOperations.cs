@@ -191,6 +191,15 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         DELETE /v1/znodes/{path}: AlterConfigs Cluster
         POST /v1/znodes:multi: Delete Topic
         POST /v1/tx: Write Topic
+        POST /v1/topics: Create Topic
+        POST /v1/topics/{topic}/records: Write Topic
+        POST /v1/topics/{topic}/records:batch: Write Topic
+        PUT /v1/groups/{group}/consumers/{instance}: Read Group Read Topic
+        POST /v1/groups/{group}/consumers/{instance}/poll?wait_ms=0: Read Group
+        POST /v1/groups/{group}/consumers/{instance}/commit: Read Group
+        DELETE /v1/groups/{group}/consumers/{instance}: Read Group
+        POST /v1/locks/{path}: open
+        DELETE /v1/locks/{path}: open
         POST /v1/sessions: open
         GET /v1/sessions/{session}: open
         PUT /v1/sessions/{session}: open
@@ -448,6 +457,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         path switch
         {
             "/v3/clusters/{cluster}/topics" => $$"""{"topic_name":"{{name}}"}""",
+            "/v1/topics" => $$"""{"name":"{{name}}"}""",
+            "/v1/groups/{group}/consumers/{instance}" => $$"""{"topics":["{{name}}"]}""",
             "/v1/tx" =>
                 $$$"""{"records":[{"topic":"{{{name}}}","value":{"type":"STRING","data":"a"}}],"ops":[{"op":"check","path":"/"}]}""",
             "/v1/znodes:multi" => $$"""{"ops":[{"op":"create","path":"/admin/delete_topics/{{name}}"}]}""",

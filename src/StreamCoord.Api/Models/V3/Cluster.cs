@@ -50,6 +50,8 @@ public sealed record KafkaAcl(
     /// <summary>Returns the query string that matches only this ACL.</summary>
     public string ToFilter() => QueryParameter.Append("", ToParameters()).TrimStart('?');
 
+    internal AclBody ToBody() => new(ResourceType, ResourceName, PatternType, Principal, Host, Operation, Permission);
+
     internal QueryParameter[] ToParameters() =>
         [
             new("resource_type", [ResourceType]),

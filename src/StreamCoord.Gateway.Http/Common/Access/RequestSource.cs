@@ -12,6 +12,9 @@ internal sealed class RequestSource(IOptions<HttpGatewayOptions> options)
 {
     private readonly Lazy<StringSegment[]?> _hosts = new(() => ReadHosts(options.Value));
 
+    /// <summary>The other sites whose pages may call the API, as browsers name them.</summary>
+    public string[] Origins => field ??= [.. Split(options.Value.AllowedOrigins).Select(OriginOf).OfType<string>()];
+
     /// <summary>Validates the host and origin of a request.</summary>
     /// <exception cref="RequestException">The request is cross-site or names an unknown host.</exception>
     public void Admit(HttpContext context)
@@ -30,12 +33,13 @@ internal sealed class RequestSource(IOptions<HttpGatewayOptions> options)
         {
             RequestException.Throw(GatewayErrors.ReadOnly());
         }
-        if (IsChange(context) && IsFromAnotherSite(context.Request, host))
+        if (IsChange(context) && IsFromAnotherSite(context.Request, host) && !Origins.Contains(context.Request.Headers.Origin.ToString()))
         {
             RequestException.Throw(
                 GatewayErrors.CrossSite(
                     "Cross-site requests cannot make changes. "
-                        + "Send the request from a non-browser client, or from a page with the same host name and port."
+                        + "Send the request from a non-browser client, or add the page's origin to "
+                        + $"{HttpGatewayOptions.Section}:{nameof(HttpGatewayOptions.AllowedOrigins)}."
                 )
             );
         }
@@ -47,6 +51,16 @@ internal sealed class RequestSource(IOptions<HttpGatewayOptions> options)
             || HttpMethods.IsHead(context.Request.Method)
             || HttpMethods.IsOptions(context.Request.Method)
         ) || context.GetEndpoint()?.Metadata.GetMetadata<ClusterNeeds>() is { Operation: AclOperation.Alter };
+
+    public static string[] Split(string? list) =>
+        list?.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries) ?? [];
+
+    /// <summary>Returns an origin in a browser's spelling, or null if the text is not one.</summary>
+    public static string? OriginOf(string text) =>
+        Uri.TryCreate(text, UriKind.Absolute, out Uri? site)
+        && site is { Scheme: "http" or "https", PathAndQuery: "/", UserInfo: "", Fragment: "" }
+            ? site.GetLeftPart(UriPartial.Authority)
+            : null;
 
     // Current browsers send Sec-Fetch-Site; older ones send only Origin.
     private static bool IsFromAnotherSite(HttpRequest request, string host) =>
@@ -67,7 +81,7 @@ internal sealed class RequestSource(IOptions<HttpGatewayOptions> options)
         {
             return null;
         }
-        string[] names = hosts.Split(';', StringSplitOptions.TrimEntries | StringSplitOptions.RemoveEmptyEntries);
+        string[] names = Split(hosts);
         string[] own = options.AdvertisedEndpoint is { } advertised ? [new HostString(advertised).Host] : [];
         return [.. names.Concat(own).Select(name => new StringSegment(name))];
     }

@@ -1,43 +1,43 @@
 using System.Globalization;
-using System.Text.Json.Nodes;
-using System.Text.Json.Serialization.Metadata;
-using Microsoft.AspNetCore.OpenApi;
+using Microsoft.AspNetCore.Mvc.ApiExplorer;
 using Microsoft.OpenApi;
-using StreamCoord.Api;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Gateway.Http;
 
-/// <summary>Builds the OpenAPI document from endpoint metadata.</summary>
+/// <summary>Builds the OpenAPI document from the routes' metadata.</summary>
 internal static class ApiDescriber
 {
     private const string BasicScheme = "basic";
 
-    /// <summary>Adds the parameters, request body and responses to an operation.</summary>
-    public static void DescribeOperation(OpenApiOperation operation, OpenApiOperationTransformerContext context)
+    public static void Describe(OpenApiDocument document, IReadOnlyList<ApiDescriptionGroup> groups)
     {
-        IList<object> metadata = context.Description.ActionDescriptor.EndpointMetadata;
-        operation.OperationId = OperationIds.Of(context.Description.HttpMethod ?? "", context.Description.RelativePath ?? "");
-        operation.Parameters =
+        DescribeService(document);
+        var schemas = new ApiSchemas(document);
+        (string Method, string Path, IList<object> Metadata)[] routes =
         [
-            .. PathParameters(context.Description.RelativePath ?? ""),
-            .. metadata.OfType<ApiParameter>().Select(ParameterOf),
+            .. from route in groups.SelectMany(each => each.Items)
+            where route.ActionDescriptor.EndpointMetadata.OfType<ApiAnswer>().Any()
+            select (route.HttpMethod!, $"/{route.RelativePath}", route.ActionDescriptor.EndpointMetadata),
         ];
-        if (metadata.OfType<ApiBody>().FirstOrDefault() is { } body)
+        foreach ((string method, string path, IList<object> metadata) in routes)
         {
-            operation.RequestBody = new OpenApiRequestBody
-            {
-                Description = body.Description,
-                Content = body.ContentTypes.ToDictionary(type => type, IOpenApiMediaType (_) => new OpenApiMediaType()),
-            };
+            OpenApiOperation operation = Find(method, path);
+            operation.OperationId = OperationIds.Of(method, path[1..]);
+            operation.Parameters = [.. PathParameters(path), .. metadata.OfType<ApiParameter>().Select(ParameterOf)];
+            operation.RequestBody = metadata.OfType<ApiBody>().FirstOrDefault() is { } body ? BodyOf(body, schemas) : null;
         }
-        if (metadata.OfType<ApiAnswer>().FirstOrDefault() is { } answer)
+        foreach ((string method, string path, IList<object> metadata) in routes)
         {
-            operation.Responses = Responses(answer, context.Description.RelativePath ?? "");
+            Find(method, path).Responses = ResponsesOf(metadata.OfType<ApiAnswer>().Last(), path, schemas);
         }
+
+        OpenApiOperation Find(string method, string path) => document.Paths[TemplateOf(path)].Operations![HttpMethod.Parse(method)];
     }
 
-    /// <summary>Sets the document's title, description and security schemes.</summary>
-    public static void DescribeDocument(OpenApiDocument document)
+    private static string TemplateOf(string path) => path.Replace("*", "", StringComparison.Ordinal);
+
+    private static void DescribeService(OpenApiDocument document)
     {
         document.Components ??= new OpenApiComponents();
         document.Components.SecuritySchemes = new Dictionary<string, IOpenApiSecurityScheme>
@@ -64,69 +64,55 @@ internal static class ApiDescriber
         };
     }
 
-    private static IEnumerable<IOpenApiParameter> PathParameters(string path)
-    {
-        foreach (string segment in path.Split('/').Where(segment => segment.StartsWith('{')))
+    private static IEnumerable<IOpenApiParameter> PathParameters(string path) =>
+        from segment in TemplateOf(path).Split('/')
+        where segment.StartsWith('{')
+        let name = segment[1..segment.IndexOf('}', StringComparison.Ordinal)]
+        select new OpenApiParameter
         {
-            yield return new OpenApiParameter
-            {
-                Name = segment.Trim('{', '}', '*'),
-                In = ParameterLocation.Path,
-                Required = true,
-                Schema = new OpenApiSchema { Type = JsonSchemaType.String },
-            };
-        }
-    }
+            Name = name,
+            In = ParameterLocation.Path,
+            Required = true,
+            Description = name == "path" ? "The znode's path without its first slash. The other slashes may be escaped." : null,
+            Schema = SchemaOf(name is "partition" or "offset" ? ParameterKind.Number : ParameterKind.Text),
+        };
 
     private static IOpenApiParameter ParameterOf(ApiParameter parameter) =>
         new OpenApiParameter
         {
             Name = parameter.Name,
-            In = parameter.In == "header" ? ParameterLocation.Header : ParameterLocation.Query,
+            In = parameter.Kind == ParameterKind.Header ? ParameterLocation.Header : ParameterLocation.Query,
             Description = parameter.Description,
-            Schema = new OpenApiSchema { Type = JsonSchemaType.String },
+            Schema = SchemaOf(parameter.Kind),
         };
 
-    // ASP.NET's generator would name the fields by the host's JSON options instead of ours.
-    private static OpenApiSchema? SchemaOf(Type? model)
-    {
-        if (model is null)
+    private static OpenApiSchema SchemaOf(ParameterKind kind) =>
+        kind switch
         {
-            return null;
-        }
-        JsonTypeInfo type = ApiJson.Default.Options.GetTypeInfo(model);
-        return type.Kind switch
-        {
-            JsonTypeInfoKind.Object => new OpenApiSchema
-            {
-                Type = JsonSchemaType.Object,
-                Properties = type.Properties.ToDictionary(property => property.Name, PropertySchema),
-            },
-            JsonTypeInfoKind.Enumerable => new OpenApiSchema { Type = JsonSchemaType.Array, Items = SchemaOf(type.ElementType) },
-            JsonTypeInfoKind.Dictionary => new OpenApiSchema
-            {
-                Type = JsonSchemaType.Object,
-                AdditionalProperties = SchemaOf(type.ElementType),
-            },
-            _ => model.MapTypeToOpenApiPrimitiveType(),
+            ParameterKind.Number => new() { Type = JsonSchemaType.Integer, Format = "int64" },
+            ParameterKind.Flag => new() { Type = JsonSchemaType.Boolean },
+            ParameterKind.Texts => new() { Type = JsonSchemaType.Array, Items = SchemaOf(ParameterKind.Text) },
+            _ => new() { Type = JsonSchemaType.String },
         };
 
-        static IOpenApiSchema PropertySchema(JsonPropertyInfo property)
+    private static OpenApiRequestBody BodyOf(ApiBody body, ApiSchemas schemas) =>
+        new()
         {
-            OpenApiSchema schema =
-                property.PropertyType == typeof(JsonObject) ? new() { Type = JsonSchemaType.Object } : SchemaOf(property.PropertyType)!;
-            schema.Type |= property.IsGetNullable ? JsonSchemaType.Null : 0;
-            return schema;
-        }
-    }
+            Description = body.Description is "" ? null : body.Description,
+            Required = !body.IsOptional,
+            Content = ContentOf(body.Model is null ? ApiSchemas.Bytes : schemas.OfRequest(body.Model), body.ContentTypes),
+        };
 
-    private static OpenApiResponses Responses(ApiAnswer answer, string path)
+    private static OpenApiResponses ResponsesOf(ApiAnswer answer, string path, ApiSchemas schemas)
     {
-        var address = new PathString($"/{path}");
-        string errorType =
-            ApiVersions.IsV3(address) ? "application/json"
-            : ApiVersions.IsV2(address) ? MediaTypes.Plain
-            : "application/problem+json";
+        var address = new PathString(path);
+        (string errorType, Type? error) =
+            IcebergFormat.IsFile(address) ? ("application/xml", null)
+            : path == IcebergFormat.Tokens ? ("application/json", typeof(OAuthError))
+            : IcebergFormat.AppliesTo(address) ? ("application/json", typeof(CatalogError))
+            : ApiVersions.IsV3(address) ? ("application/json", typeof(ConfluentError))
+            : ApiVersions.IsV2(address) ? (MediaTypes.Plain, typeof(ConfluentError))
+            : ("application/problem+json", typeof(ApiError));
         return new OpenApiResponses
         {
             [answer.Status.ToString(CultureInfo.InvariantCulture)] = new OpenApiResponse
@@ -134,16 +120,19 @@ internal static class ApiDescriber
                 Description = answer.Description,
                 Content = answer.ContentType is null
                     ? null
-                    : new Dictionary<string, IOpenApiMediaType>
-                    {
-                        [answer.ContentType] = new OpenApiMediaType { Schema = SchemaOf(answer.Model) },
-                    },
+                    : ContentOf(
+                        answer.Model is null ? ApiSchemas.Bytes : schemas.OfResponse(answer.Model, answer.Views),
+                        answer.ContentType
+                    ),
             },
             ["default"] = new OpenApiResponse
             {
                 Description = "An error.",
-                Content = new Dictionary<string, IOpenApiMediaType> { [errorType] = new OpenApiMediaType() },
+                Content = ContentOf(error is null ? ApiSchemas.Bytes : schemas.OfResponse(error), errorType),
             },
         };
     }
+
+    private static Dictionary<string, IOpenApiMediaType> ContentOf(IOpenApiSchema schema, params string[] types) =>
+        types.ToDictionary(type => type, IOpenApiMediaType (_) => new OpenApiMediaType { Schema = schema });
 }

@@ -3,6 +3,7 @@ using System.Text.Json;
 using Microsoft.AspNetCore.WebUtilities;
 using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Net.Http.Headers;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http;
@@ -38,83 +39,27 @@ internal static class ErrorResponse
         {
             return IcebergFormat.WriteErrorAsync(context, error);
         }
-        if (RegistryFormat.AppliesTo(context))
+        PathString path = context.Request.Path;
+        context.Response.StatusCode = error.Status;
+        string? confluentType =
+            RegistryFormat.AppliesTo(context) ? RegistryFormat.TypeFor(context.Request)
+            : ApiVersions.IsV3(path) ? "application/json"
+            : ApiVersions.IsV2(path) ? MediaTypes.ErrorTo(context.Request)
+            : null;
+        if (confluentType is not null)
         {
-            return JsonReply.WriteAsync(
-                context,
-                error.Status,
-                writer => WriteConfluent(writer, error),
-                RegistryFormat.TypeFor(context.Request)
-            );
+            return JsonReply.WriteModelAsync(context, new ConfluentError(error.ConfluentCode, error.Detail), confluentType);
         }
-        if (context.GetEndpoint() is null && !ApiVersions.IsV2(context.Request.Path) && !ApiVersions.IsV3(context.Request.Path))
+        var problem = new ApiError("about:blank", ReasonPhrases.GetReasonPhrase(error.Status), error.Status, error.Code, error.Detail)
+        {
+            Line = error.Line,
+            Etag = error.ETag,
+        };
+        if (context.GetEndpoint() is null)
         {
             // Registry clients probe for optional routes, and understand only their own form of a 404.
-            return JsonReply.WriteAsync(
-                context,
-                error.Status,
-                writer => WriteProblem(writer, error, hasConfluentFields: true),
-                "application/problem+json"
-            );
+            problem = problem with { ErrorCode = error.ConfluentCode, Message = error.Detail };
         }
-        return ApiVersions.IsV3(context.Request.Path) ? JsonReply.WriteAsync(context, error.Status, writer => WriteConfluent(writer, error))
-            : ApiVersions.IsV2(context.Request.Path)
-                ? JsonReply.WriteAsync(context, error.Status, writer => WriteConfluent(writer, error), MediaTypes.ErrorTo(context.Request))
-            : JsonReply.WriteAsync(context, error.Status, writer => WriteProblem(writer, error), "application/problem+json");
-    }
-
-    /// <summary>Writes one error object in Confluent's format.</summary>
-    public static void WriteConfluent(Utf8JsonWriter writer, GatewayError error)
-    {
-        writer.WriteStartObject();
-        writer.WriteNumber("error_code", error.ConfluentCode);
-        writer.WriteString("message", error.Detail);
-        writer.WriteEndObject();
-    }
-
-    private static void WriteProblem(Utf8JsonWriter writer, GatewayError error, bool hasConfluentFields = false)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("type", "about:blank");
-        writer.WriteString("title", ReasonPhrases.GetReasonPhrase(error.Status));
-        writer.WriteNumber("status", error.Status);
-        writer.WriteString("code", error.Code);
-        writer.WriteString("detail", error.Detail);
-        if (hasConfluentFields)
-        {
-            writer.WriteNumber("error_code", error.ConfluentCode);
-            writer.WriteString("message", error.Detail);
-        }
-        foreach ((string name, long value) in error.Extensions)
-        {
-            writer.WriteNumber(name, value);
-        }
-        if (error.Resume is { } resume)
-        {
-            writer.WriteString("resume", resume);
-        }
-        if (error.ETag is { } etag)
-        {
-            writer.WriteString("etag", etag);
-        }
-        if (error.Partitions is { } partitions)
-        {
-            writer.WriteStartArray("partitions");
-            foreach (int partition in partitions)
-            {
-                writer.WriteNumberValue(partition);
-            }
-            writer.WriteEndArray();
-        }
-        if (error.Results is { } results)
-        {
-            writer.WriteStartArray("results");
-            foreach (string code in results)
-            {
-                writer.WriteStringValue(code);
-            }
-            writer.WriteEndArray();
-        }
-        writer.WriteEndObject();
+        return JsonReply.WriteModelAsync(context, error.Extend?.Invoke(problem) ?? problem, "application/problem+json");
     }
 }

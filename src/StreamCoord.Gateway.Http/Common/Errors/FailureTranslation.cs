@@ -46,11 +46,11 @@ internal static class FailureTranslation
     {
         long line = (exception.LineNumber ?? 0) + 1;
         long position = (exception.BytePositionInLine ?? 0) + 1;
-        return GatewayErrors.InvalidRequest(
-            $"The JSON cannot be read at line {line}, position {position}: {JsonErrors.Reason(exception)}"
-        ) with
+        return GatewayErrors
+            .InvalidRequest($"The JSON cannot be read at line {line}, position {position}: {JsonErrors.Reason(exception)}")
+            .With(problem => problem with { Position = position }) with
         {
-            Extensions = [("line", line), ("position", position)],
+            Line = line,
         };
     }
 }

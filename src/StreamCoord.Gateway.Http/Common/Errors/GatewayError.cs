@@ -1,3 +1,5 @@
+using StreamCoord.Api.Models;
+
 namespace StreamCoord.Gateway.Http;
 
 /// <summary>An error response, with the fields of both error formats.</summary>
@@ -7,17 +9,14 @@ namespace StreamCoord.Gateway.Http;
 /// <param name="Detail">What is wrong and what to do.</param>
 internal sealed record GatewayError(int Status, string Code, int ConfluentCode, string Detail)
 {
-    /// <summary>Further members of the problem document.</summary>
-    public IReadOnlyList<(string Name, long Value)> Extensions { get; init; } = [];
+    /// <summary>The line of the body at which it cannot be read, from 1.</summary>
+    public long? Line { get; init; }
 
-    /// <summary>Where an import that failed can be resumed; null for every other failure.</summary>
-    public string? Resume { get; init; }
+    /// <summary>Adds the members that only this error has to its problem document.</summary>
+    public Func<ApiError, ApiError>? Extend { get; private init; }
 
     /// <summary>The entity tag of a key's last record, for an error that depends on that record.</summary>
     public string? ETag { get; init; }
-
-    /// <summary>The partitions that have a key, if there are several.</summary>
-    public IReadOnlyList<int>? Partitions { get; init; }
 
     /// <summary>True when the same request may succeed a little later.</summary>
     public bool IsRetriable { get; init; } = Status is StatusCodes.Status503ServiceUnavailable or StatusCodes.Status507InsufficientStorage;
@@ -25,6 +24,10 @@ internal sealed record GatewayError(int Status, string Code, int ConfluentCode, 
     /// <summary>The Retry-After value of a retriable error.</summary>
     public int RetryAfterSeconds { get; init; } = 1;
 
-    /// <summary>The result code of each operation of a failed multi, in order; null for other errors.</summary>
-    public IReadOnlyList<string>? Results { get; init; }
+    /// <summary>Returns the error with further members for its problem document.</summary>
+    public GatewayError With(Func<ApiError, ApiError> members) =>
+        this with
+        {
+            Extend = Extend is { } earlier ? problem => members(earlier(problem)) : members,
+        };
 }

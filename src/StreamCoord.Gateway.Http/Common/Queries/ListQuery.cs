@@ -11,10 +11,10 @@ internal sealed record ListQuery(string Filter, string? Sort, int Offset, int Li
 
     public static ApiParameter[] Parameters { get; } =
     [
-        new("filter", "query", "Text that an item must contain, ignoring case."),
-        new("sort", "query", "A field; prefix it with '-' for descending order. An unknown one is rejected with the list."),
-        new("offset", "query", "The number of items to skip."),
-        new("limit", "query", "The page size: 1 to 1000, default 50."),
+        new("filter", ParameterKind.Text, "Text that an item must contain, ignoring case."),
+        new("sort", ParameterKind.Text, "A field; prefix it with '-' for descending order. An unknown one is rejected with the list."),
+        new("offset", ParameterKind.Number, "The number of items to skip."),
+        new("limit", ParameterKind.Number, "The page size: 1 to 1000, default 50."),
     ];
 
     public static ListQuery Of(HttpContext context) =>

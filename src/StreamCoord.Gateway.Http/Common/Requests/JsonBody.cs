@@ -1,29 +1,41 @@
-using System.Text.Json;
-using System.Text.Json.Serialization.Metadata;
 using Microsoft.Net.Http.Headers;
+using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http;
 
 /// <summary>Reads JSON requests. The web server bounds their size.</summary>
 internal static class JsonBody
 {
-    /// <summary>Deserializes the body.</summary>
-    /// <exception cref="RequestException">The body is missing or its content type is not JSON.</exception>
-    /// <exception cref="JsonException">The body is not valid JSON or does not match the type.</exception>
-    public static async Task<T> ReadAsync<T>(HttpContext context, JsonTypeInfo<T> type)
+    /// <summary>Reads a required body.</summary>
+    /// <exception cref="RequestException">The body is missing, its content type is not JSON, or it does not match the model.</exception>
+    public static async Task<T> ReadAsync<T>(HttpContext context, int itemsMax = 0)
         where T : class
     {
         RequireJson(context.Request);
-        if (context.Request.ContentLength == 0)
-        {
-            RequestException.Throw(GatewayErrors.Unprocessable("Payload error. The request's body is empty; expected a JSON object."));
-        }
-        T? value = await JsonSerializer.DeserializeAsync(context.Request.Body, type, context.RequestAborted);
-        return value
-            ?? throw new RequestException(
-                GatewayErrors.Unprocessable("Payload error. The request's body is null; expected a JSON object.")
-            );
+        return Require(await TryReadAsync<T>(context, itemsMax));
     }
+
+    /// <summary>Reads a body of any content type. Returns null if there is none.</summary>
+    /// <exception cref="RequestException">The body does not match the model.</exception>
+    public static async Task<T?> TryReadAsync<T>(HttpContext context, int itemsMax = 0)
+        where T : class
+    {
+        using var body = new PooledBuffer();
+        await CopyAsync(context, body);
+        return body.WrittenBytes == 0 ? null : RequestModels.Parse<T>(body.WrittenSpan, itemsMax);
+    }
+
+    public static async ValueTask CopyAsync(HttpContext context, PooledBuffer body)
+    {
+        while (await context.Request.Body.ReadAsync(body.GetMemory(), context.RequestAborted) is > 0 and var count)
+        {
+            body.Advance(count);
+        }
+    }
+
+    public static T Require<T>(T? body)
+        where T : class =>
+        body ?? throw new RequestException(GatewayErrors.Unprocessable("Payload error. Request body is empty or null. Data is required."));
 
     /// <summary>Rejects a content type other than JSON. A missing content type is accepted.</summary>
     public static void RequireJson(HttpRequest request)

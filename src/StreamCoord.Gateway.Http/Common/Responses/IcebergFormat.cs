@@ -1,6 +1,7 @@
 using System.Text.Json.Nodes;
 using System.Xml.Linq;
 using Microsoft.AspNetCore.Routing;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Gateway.Http;
 
@@ -51,13 +52,8 @@ internal static class IcebergFormat
         };
         if (!IsFile(context.Request.Path))
         {
-            var problem = new JsonObject
-            {
-                ["message"] = error.Detail,
-                ["type"] = type,
-                ["code"] = error.Status,
-            };
-            return JsonReply.WriteAsync(context, error.Status, json => new JsonObject { ["error"] = problem }.WriteTo(json));
+            context.Response.StatusCode = error.Status;
+            return JsonReply.WriteModelAsync(context, new CatalogError(new(error.Detail, type, error.Status)));
         }
         (context.Response.StatusCode, context.Response.ContentType) = (error.Status, "application/xml");
         string message = string.Concat(error.Detail.Where(System.Xml.XmlConvert.IsXmlChar));

@@ -48,7 +48,7 @@ internal static class ImportErrors
         error with
         {
             Detail = string.Create(CultureInfo.InvariantCulture, $"Line {line}: {error.Detail}"),
-            Extensions = [("line", line), .. error.Extensions.Where(extension => extension.Name != "line")],
+            Line = line,
         };
 
     /// <summary>Adds the number of imported records, and how to import the rest, to the error that ended an import.</summary>
@@ -56,14 +56,12 @@ internal static class ImportErrors
     /// <param name="imported">How many records are durable.</param>
     /// <param name="resume">The resume token. Null if the import must restart at the first line or the token is too long.</param>
     public static GatewayError After(GatewayError error, long imported, string? resume) =>
-        error with
+        error.With(problem => problem with { Imported = imported, Resume = resume }) with
         {
             Detail = string.Create(
                 CultureInfo.InvariantCulture,
                 $"{error.Detail} {Count(imported)} imported.{AdviceFor(imported, resume)}"
             ),
-            Extensions = [("imported", imported), .. error.Extensions],
-            Resume = resume,
         };
 
     private static string AdviceFor(long imported, string? resume) =>

@@ -70,10 +70,9 @@ internal sealed class ImportRecord : IDisposable
             // Positions count from the start of the line; the caller adds the line's number.
             long position = (exception.BytePositionInLine ?? 0) + 1;
             throw new LineException(
-                GatewayErrors.InvalidRequest($"The JSON cannot be read at position {position}: {JsonErrors.Reason(exception)}") with
-                {
-                    Extensions = [("position", position)],
-                }
+                GatewayErrors
+                    .InvalidRequest($"The JSON cannot be read at position {position}: {JsonErrors.Reason(exception)}")
+                    .With(problem => problem with { Position = position })
             );
         }
         catch (InvalidOperationException)

@@ -2,6 +2,7 @@ using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
 using StreamCoord.Memory;
 using StreamCoord.Topics;
 
@@ -93,7 +94,7 @@ internal sealed class RecordImportResource(
             );
             return;
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => WriteResult(writer, lanes));
+        await JsonReply.WriteModelAsync(context, ResultOf(lanes));
     }
 
     private static async Task ReadAsync(
@@ -172,20 +173,13 @@ internal sealed class RecordImportResource(
 
     private static long CountOf(PartitionImport[] lanes) => lanes.Sum(lane => lane.RecordCount);
 
-    private static void WriteResult(Utf8JsonWriter writer, PartitionImport[] lanes)
-    {
-        writer.WriteStartObject();
-        writer.WriteNumber("records", CountOf(lanes));
-        writer.WriteStartArray("partitions");
-        foreach (PartitionImport lane in lanes.Where(lane => lane.RecordCount > 0))
-        {
-            writer.WriteStartObject();
-            writer.WriteNumber("partition", lane.Partition);
-            writer.WriteNumber("first_offset", lane.FirstOffset.Value);
-            writer.WriteNumber("last_offset", lane.LastOffset.Value);
-            writer.WriteEndObject();
-        }
-        writer.WriteEndArray();
-        writer.WriteEndObject();
-    }
+    private static ImportResult ResultOf(PartitionImport[] lanes) =>
+        new(
+            CountOf(lanes),
+            [
+                .. from lane in lanes
+                where lane.RecordCount > 0
+                select new ImportedOffsets(lane.Partition, lane.FirstOffset.Value, lane.LastOffset.Value),
+            ]
+        );
 }

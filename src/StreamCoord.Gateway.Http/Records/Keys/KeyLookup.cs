@@ -99,7 +99,7 @@ internal sealed class KeyLookup(IGrainFactory grains, TimeProvider time)
         }
         catch (AmbiguousKeyException several)
         {
-            throw new RequestException(Ambiguous(DetailOf(several)) with { Partitions = several.Partitions });
+            throw new RequestException(Ambiguous(DetailOf(several)).With(problem => problem with { Partitions = several.Partitions }));
         }
         catch (StreamCoordException failure)
         {

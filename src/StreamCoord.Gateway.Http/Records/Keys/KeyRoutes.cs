@@ -15,33 +15,37 @@ internal static class KeyRoutes
     private static readonly TopicNeeds Read = new(AclOperation.Read);
     private static readonly ApiParameter[] Locating =
     [
-        new("partition", "query", "The key's partition. Default: all partitions are asked."),
-        new("key_format", "query", "The format in which the key is given, such as hex or int64. Default: its bytes."),
-        new("key_schema", "query", "Encode the key, which is JSON, with this schema id or 'latest'."),
-        new("key_message", "query", "The Protobuf message of the key. Default: the schema's first."),
+        new("partition", ParameterKind.Number, "The key's partition. Default: all partitions are asked."),
+        new("key_format", ParameterKind.Text, "The format in which the key is given, such as hex or int64. Default: its bytes."),
+        new("key_schema", ParameterKind.Text, "Encode the key, which is JSON, with this schema id or 'latest'."),
+        new("key_message", ParameterKind.Text, "The Protobuf message of the key. Default: the schema's first."),
     ];
     private static readonly ApiParameter[] Reading =
     [
         .. Locating,
-        new("at", "query", "Ignore records with a later timestamp, in milliseconds since 1970."),
+        new("at", ParameterKind.Number, "Ignore records with a later timestamp, in milliseconds since 1970."),
         RecordDecoder.Parameter,
         RecordFormats.ValueParameter,
     ];
     private static readonly ApiParameter[] Paging =
     [
         .. Reading,
-        new("order", "query", "oldest (the default) or newest first."),
-        new("offset", "query", "The offset to start at, such as next_offset of the previous page."),
-        new("limit", "query", "The page size: 1 to 1000, default 100. A page also ends after about 1 MiB."),
+        new("order", ParameterKind.Text, "oldest (the default) or newest first."),
+        new("offset", ParameterKind.Number, "The offset to start at, such as next_offset of the previous page."),
+        new("limit", ParameterKind.Number, "The page size: 1 to 1000, default 100. A page also ends after about 1 MiB."),
     ];
     private static readonly object[] Writing =
     [
         .. Locating,
         new TopicNeeds(AclOperation.Write),
-        new ApiParameter("header", "query", "A record header as name=value. Can be repeated."),
-        new ApiParameter("If-Match", "header", "Write only if the key's last record has this ETag, or with * if the key has a value."),
-        new ApiParameter("If-None-Match", "header", "With *, write only if the key has no value."),
-        new ApiAnswer(StatusCodes.Status200OK, Json, "The record is committed.") { Model = typeof(KeyWrite) },
+        new ApiParameter("header", ParameterKind.Texts, "A record header as name=value. Can be repeated."),
+        new ApiParameter(
+            "If-Match",
+            ParameterKind.Header,
+            "Write only if the key's last record has this ETag, or with * if the key has a value."
+        ),
+        new ApiParameter("If-None-Match", ParameterKind.Header, "With *, write only if the key has no value."),
+        new ApiAnswer(StatusCodes.Status200OK, Json, "The record is committed."),
     ];
 
     public static void AddKeyRoutes(this IServiceCollection services)
@@ -64,9 +68,9 @@ internal static class KeyRoutes
             "Write a key's value",
             [
                 .. Writing,
-                new ApiParameter("value_format", "query", "The format in which the value is given. Default: its bytes."),
-                new ApiParameter("value_schema", "query", "Encode the value, which is JSON, with this schema id or 'latest'."),
-                new ApiParameter("value_message", "query", "The Protobuf message of the value."),
+                new ApiParameter("value_format", ParameterKind.Text, "The format in which the value is given. Default: its bytes."),
+                new ApiParameter("value_schema", ParameterKind.Text, "Encode the value, which is JSON, with this schema id or 'latest'."),
+                new ApiParameter("value_message", ParameterKind.Text, "The Protobuf message of the value."),
                 new ApiBody(["application/octet-stream"], "The value. Any content type is accepted."),
             ]
         );
@@ -91,8 +95,8 @@ internal static class KeyRoutes
             [
                 Read,
                 .. Reading,
-                new ApiParameter("If-None-Match", "header", "Respond with 304 if the record has one of these ETags."),
-                new ApiAnswer(StatusCodes.Status200OK, Json, "The whole record, and its ETag."),
+                new ApiParameter("If-None-Match", ParameterKind.Header, "Respond with 304 if the record has one of these ETags."),
+                new ApiAnswer(StatusCodes.Status200OK, Json, "The whole record, and its ETag.").Of<WholeRecord>(),
             ]
         );
         routes.Map(
@@ -101,14 +105,22 @@ internal static class KeyRoutes
             keys.GetHistoryAsync,
             Tag,
             "Read a page of a key's records, including tombstones",
-            [Read, .. Paging, new ApiAnswer(StatusCodes.Status200OK, Json, "records, and next_offset, which is null after the last page.")]
+            [
+                Read,
+                .. Paging,
+                new ApiAnswer(
+                    StatusCodes.Status200OK,
+                    Json,
+                    "records, and next_offset, which is null after the last page."
+                ).Of<KeyHistory>(),
+            ]
         );
         routes.MapQuery(
             "/v1/topics/{topic}/keys:preview",
             keys.PreviewAsync,
             Tag,
             "List the beginnings of a key's records",
-            [Read, new ApiParameter("key", "query", "The key. Required."), .. Paging, RecordRoutes.ValueBytes]
+            [Read, new ApiParameter("key", ParameterKind.Text, "The key. Required."), .. Paging, RecordRoutes.ValueBytes]
         );
     }
 }

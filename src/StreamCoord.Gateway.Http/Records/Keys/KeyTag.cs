@@ -39,12 +39,7 @@ internal readonly record struct KeyTag(int Partition, Offset Offset, TopicId? To
     }
 
     /// <summary>Adds this record to an error that depends on it.</summary>
-    public GatewayError AddTo(GatewayError error) =>
-        error with
-        {
-            ETag = ToString(),
-            Extensions = [("partition", Partition), ("current_offset", Offset.Value)],
-        };
+    public GatewayError AddTo(GatewayError error) => WithPlace(error, Partition, Offset) with { ETag = ToString() };
 
     public override string ToString() =>
         string.Create(CultureInfo.InvariantCulture, $"\"{Partition}-{Offset.Value}{(TopicId is null ? "" : "-")}{TopicId}\"");
@@ -55,4 +50,7 @@ internal readonly record struct KeyTag(int Partition, Offset Offset, TopicId? To
                 $"The header {header} is '{text}': expected * or one ETag of this key with its quotes, such as \"0-17\"."
             )
         );
+
+    private static GatewayError WithPlace(GatewayError error, int partition, Offset offset) =>
+        error.With(problem => problem with { Partition = partition, CurrentOffset = offset.Value });
 }

@@ -14,15 +14,9 @@ internal sealed class JsonObjectStream(PipeReader input, long objectBytesMax)
 
     private JsonObjectFramer _framer;
 
-    /// <summary>The size of the object that <see cref="ReadAsync"/> returned last.</summary>
-    public long ObjectBytes { get; private set; }
-
-    /// <summary>
-    /// The next object, whose document the caller disposes; null at the end of the body.
-    /// </summary>
-    /// <exception cref="JsonException">An object is not JSON; the next one can still be read.</exception>
+    /// <summary>The next object; null at the end of the body.</summary>
     /// <exception cref="RequestException">The input is not an object, is truncated or is too large. Reading cannot continue.</exception>
-    public async Task<JsonDocument?> ReadAsync(CancellationToken stop)
+    public async Task<byte[]?> ReadAsync(CancellationToken stop)
     {
         while (true)
         {
@@ -52,20 +46,13 @@ internal sealed class JsonObjectStream(PipeReader input, long objectBytesMax)
         }
     }
 
-    private JsonDocument Take(ReadOnlySequence<byte> buffer)
+    private byte[] Take(ReadOnlySequence<byte> buffer)
     {
-        ObjectBytes = _framer.ScannedBytes;
-        SequencePosition end = buffer.GetPosition(ObjectBytes);
+        buffer = buffer.Slice(0, _framer.ScannedBytes);
         _framer.Reset();
-        try
-        {
-            // The pipe reuses its memory, so the document needs a copy.
-            return JsonDocument.Parse(buffer.Slice(0, end).ToArray());
-        }
-        finally
-        {
-            input.AdvanceTo(end);
-        }
+        byte[] json = buffer.ToArray();
+        input.AdvanceTo(buffer.End);
+        return json;
     }
 
     private ReadOnlySequence<byte> SkipWhiteSpace(ReadOnlySequence<byte> buffer)

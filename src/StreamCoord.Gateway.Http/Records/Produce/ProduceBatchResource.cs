@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 using StreamCoord.Topics;
@@ -20,37 +21,34 @@ internal sealed class ProduceBatchResource(
 {
     private const int IdLengthMax = 80;
 
-    public async Task PostAsync(HttpContext context)
+    public async Task<V3BatchReport> PostAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
         string name = RequestParameters.WritableTopic(context);
-        JsonBody.RequireJson(context.Request);
-        using JsonDocument body = await JsonDocument.ParseAsync(context.Request.Body, default, context.RequestAborted);
-        List<(string Id, JsonElement Record)> entries = ReadEntries(body.RootElement);
+        IReadOnlyList<V3BatchEntry> entries = EntriesOf(await JsonBody.ReadAsync<V3Batch>(context));
         TopicDescription topic = await TopicLookup.DescribeOrCreateAsync(grains, context, name);
         var producer = new TopicProducer(context.Complete(topic), appenders, time, new SchemaResolver(context, topic.Name));
         List<Task<ProduceOutcome>> queued = [];
-        foreach ((_, JsonElement record) in entries)
+        foreach (V3BatchEntry record in entries)
         {
             queued.Add(await producer.EnqueueAsync(record));
         }
         ProduceOutcome[] outcomes = await Task.WhenAll(queued);
-        await JsonReply.WriteAsync(context, StatusCodes.Status207MultiStatus, writer =>
-            WriteOutcomes(writer, topic.Name, entries, outcomes)
+        V3Report[] reports = [.. outcomes.Zip(entries, (outcome, entry) => ProduceReports.Of(cluster.ClusterId, name, outcome, entry.Id))];
+        context.Response.StatusCode = StatusCodes.Status207MultiStatus;
+        return new V3BatchReport(
+            [.. reports.Where(each => each.ErrorCode is null)],
+            [.. reports.Where(each => each.ErrorCode is not null)]
         );
     }
 
-    private List<(string Id, JsonElement Record)> ReadEntries(JsonElement body)
+    private IReadOnlyList<V3BatchEntry> EntriesOf(V3Batch body)
     {
-        if (
-            body.ValueKind != JsonValueKind.Object
-            || !body.TryGetProperty("entries", out JsonElement array)
-            || array.ValueKind != JsonValueKind.Array
-        )
+        if (body.Entries is not { } entries)
         {
             throw new RequestException(GatewayErrors.InvalidBatch("The body needs an array 'entries'."));
         }
-        int count = array.GetArrayLength();
+        int count = entries.Count;
         if (count == 0 || count > options.Value.ProduceBatchEntriesMax)
         {
             throw new RequestException(
@@ -61,63 +59,26 @@ internal sealed class ProduceBatchResource(
             );
         }
         var ids = new HashSet<string>(count);
-        var entries = new List<(string, JsonElement)>(count);
-        foreach (JsonElement entry in array.EnumerateArray())
+        foreach (string id in entries.Select(IdOf))
         {
-            string id = ReadId(entry);
             if (!ids.Add(id))
             {
                 throw new RequestException(
                     GatewayErrors.InvalidBatch($"The id '{id}' is used by more than one entry; ids must be distinct.")
                 );
             }
-            entries.Add((id, entry));
         }
         return entries;
     }
 
-    private static string ReadId(JsonElement entry)
+    private static string IdOf(V3BatchEntry entry)
     {
-        string? id =
-            entry.ValueKind == JsonValueKind.Object
-            && entry.TryGetProperty("id", out JsonElement value)
-            && value.ValueKind == JsonValueKind.String
-                ? value.GetString()
-                : null;
+        string? id = entry.Id;
         bool isValid = id is { Length: > 0 and <= IdLengthMax } && id.All(c => char.IsAsciiLetterOrDigit(c) || c is '-' or '_');
         return isValid
             ? id!
             : throw new RequestException(
                 GatewayErrors.InvalidBatch($"Each entry needs an 'id' of 1 to {IdLengthMax} letters, digits, '-' and '_'.")
             );
-    }
-
-    private void WriteOutcomes(
-        Utf8JsonWriter writer,
-        string topic,
-        List<(string Id, JsonElement Record)> entries,
-        ProduceOutcome[] outcomes
-    )
-    {
-        writer.WriteStartObject();
-        writer.WriteStartArray("successes");
-        for (int i = 0; i < outcomes.Length; i++)
-        {
-            if (outcomes[i].Error is null)
-            {
-                ProduceJson.WriteSuccess(writer, entries[i].Id, cluster.ClusterId, topic, outcomes[i]);
-            }
-        }
-        writer.WriteEndArray();
-        writer.WriteStartArray("failures");
-        for (int i = 0; i < outcomes.Length; i++)
-        {
-            if (outcomes[i].Error is { } error)
-            {
-                ProduceJson.WriteFailure(writer, entries[i].Id, error);
-            }
-        }
-        writer.WriteEndArray();
-        writer.WriteEndObject();
     }
 }

@@ -1,5 +1,6 @@
 using System.Text;
 using System.Text.Json;
+using StreamCoord.Api.Models;
 using StreamCoord.Clocks;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
@@ -14,24 +15,24 @@ internal static class ProduceRecordParser
     private const string Text = "STRING";
 
     /// <summary>Reads a record.</summary>
-    /// <param name="record">The record object. The caller handles its <c>id</c>.</param>
+    /// <param name="record">The record.</param>
     /// <param name="nowMs">The default record timestamp.</param>
     /// <param name="encoders">The schemas that the record selects.</param>
     /// <exception cref="RequestException">The record is invalid.</exception>
-    public static ProduceRecord Parse(JsonElement record, long nowMs, RecordEncoders encoders = default)
+    public static ProduceRecord Parse(V3Record record, long nowMs, RecordEncoders encoders = default)
     {
-        if (record.ValueKind != JsonValueKind.Object)
+        if (record.PartitionId < 0)
         {
-            throw Refusal("A record must be a JSON object.");
+            RequestException.Throw(GatewayErrors.PartitionNotFound($"Partition not found. There is no partition {record.PartitionId}."));
         }
-        (byte[]? key, string? keyFormat) = ParseData(record, "key", encoders.Key);
-        (byte[]? value, string? valueFormat) = ParseData(record, "value", encoders.Value);
+        (byte[]? key, string? keyFormat) = ParseData(record.Key, "key", encoders.Key);
+        (byte[]? value, string? valueFormat) = ParseData(record.Value, "value", encoders.Value);
         return new ProduceRecord(
-            ParsePartition(record),
-            ParseTimestamp(record) ?? nowMs,
+            record.PartitionId,
+            record.Timestamp is null ? nowMs : ParseTimestamp(record.Timestamp),
             key,
             value,
-            ParseHeaders(record),
+            [.. (record.Headers ?? []).Select(header => HeaderOf(header.Name, header.Value))],
             keyFormat,
             valueFormat
         )
@@ -40,85 +41,26 @@ internal static class ProduceRecordParser
         };
     }
 
-    private static int? ParsePartition(JsonElement record)
-    {
-        if (!TryGet(record, "partition_id", out JsonElement partition))
-        {
-            return null;
-        }
-        if (partition.ValueKind != JsonValueKind.Number || !partition.TryGetInt32(out int number))
-        {
-            throw Refusal("'partition_id' is not a whole number.");
-        }
-        return number >= 0
-            ? number
-            : throw new RequestException(GatewayErrors.PartitionNotFound($"Partition not found. There is no partition {number}."));
-    }
+    public static long ParseTimestamp(string text) =>
+        GivenTimes.Parse(text)?.ToUnixTimeMilliseconds() ?? throw Refusal("'timestamp' is not a time such as \"2026-02-05T19:14:42Z\".");
 
-    private static long? ParseTimestamp(JsonElement record)
-    {
-        if (!TryGet(record, "timestamp", out JsonElement timestamp))
-        {
-            return null;
-        }
-        return timestamp.ValueKind == JsonValueKind.String && GivenTimes.Parse(timestamp.GetString()) is { } time
-            ? time.ToUnixTimeMilliseconds()
-            : throw Refusal("'timestamp' is not a time such as \"2026-02-05T19:14:42Z\".");
-    }
+    public static RecordHeader HeaderOf(string name, byte[]? value) => new(name, value is null ? null : (ReadOnlyMemory<byte>?)value);
 
-    private static RecordHeader[] ParseHeaders(JsonElement record)
+    private static (byte[]? Bytes, string? Format) ParseData(V3Data? part, string member, RecordEncoder? encoder)
     {
-        if (!TryGet(record, "headers", out JsonElement headers))
-        {
-            return [];
-        }
-        if (headers.ValueKind != JsonValueKind.Array)
-        {
-            throw Refusal("'headers' is not an array.");
-        }
-        return [.. headers.EnumerateArray().Select(ParseHeader)];
-    }
-
-    private static RecordHeader ParseHeader(JsonElement header)
-    {
-        if (
-            header.ValueKind != JsonValueKind.Object
-            || !TryGet(header, "name", out JsonElement name)
-            || name.ValueKind != JsonValueKind.String
-        )
-        {
-            throw Refusal("A header must be an object with a 'name'.");
-        }
-        byte[]? value = null;
-        if (
-            TryGet(header, "value", out JsonElement encoded)
-            && (encoded.ValueKind != JsonValueKind.String || !encoded.TryGetBytesFromBase64(out value))
-        )
-        {
-            throw Refusal($"The value of header '{name.GetString()}' is not a base64 string.");
-        }
-        return new RecordHeader(name.GetString()!, value is null ? null : (ReadOnlyMemory<byte>?)value);
-    }
-
-    private static (byte[]? Bytes, string? Format) ParseData(JsonElement record, string member, RecordEncoder? encoder)
-    {
-        if (!TryGet(record, member, out JsonElement holder))
+        if (part is null)
         {
             return (null, null);
         }
-        if (holder.ValueKind != JsonValueKind.Object)
-        {
-            throw Refusal($"'{member}' is not an object with 'type' and 'data'.");
-        }
-        string format = encoder is null ? ParseFormat(holder, member) : SchemaChoice.NameOf(encoder.Version.Type);
-        return TryGet(holder, "data", out JsonElement data)
+        string format = encoder is null ? ParseFormat(part, member) : SchemaChoice.NameOf(encoder.Version.Type);
+        return part.Data is { } data
             ? (encoder?.Encode(data, GatewayErrors.InvalidRequest) ?? Serialise(format, data), format)
             : (null, format);
     }
 
-    private static string ParseFormat(JsonElement holder, string member)
+    private static string ParseFormat(V3Data part, string member)
     {
-        string? format = TryGet(holder, "type", out JsonElement type) && type.ValueKind == JsonValueKind.String ? type.GetString() : null;
+        string? format = part.Type;
         if (format is not (Binary or Json or Text))
         {
             RequestException.Throw(
@@ -130,7 +72,9 @@ internal static class ProduceRecordParser
                 )
             );
         }
-        return format;
+        return part is { Schema: null, SchemaId: null, SchemaVersion: null, Subject: null, SubjectNameStrategy: null }
+            ? format
+            : throw Refusal($"'{member}' has the type {format}, which takes no schema or subject.");
     }
 
     private static byte[] Serialise(string format, JsonElement data)
@@ -138,7 +82,7 @@ internal static class ProduceRecordParser
         switch (format)
         {
             case Json:
-                return SerialiseJson(data);
+                return ProxyJson.BytesOf(data);
             case Text when data.ValueKind == JsonValueKind.String:
                 return Encoding.UTF8.GetBytes(data.GetString()!);
             case Binary when data.ValueKind == JsonValueKind.String && data.TryGetBytesFromBase64(out byte[]? bytes):
@@ -149,26 +93,12 @@ internal static class ProduceRecordParser
         );
     }
 
-    private static byte[] SerialiseJson(JsonElement data)
-    {
-        using var buffer = new PooledBuffer();
-        using (var writer = new Utf8JsonWriter(buffer, JsonReply.WriterOptions))
-        {
-            data.WriteTo(writer);
-        }
-        return buffer.WrittenSpan.ToArray();
-    }
-
     private static string Excerpt(JsonElement data)
     {
         const int LengthMax = 100;
         string text = data.ToString();
         return text.Length <= LengthMax ? text : $"{text.AsSpan(0, LengthMax)}…";
     }
-
-    /// <summary>Gets a member if it is present and not null.</summary>
-    private static bool TryGet(JsonElement holder, string name, out JsonElement value) =>
-        holder.TryGetProperty(name, out value) && value.ValueKind != JsonValueKind.Null;
 
     private static RequestException Refusal(string detail) => new(GatewayErrors.InvalidRequest($"Bad Request: {detail}"));
 }

@@ -2,6 +2,8 @@ using System.Buffers;
 using System.IO.Pipelines;
 using System.Text.Json;
 using System.Threading.Channels;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Gateway.Http.Records;
 
@@ -86,17 +88,11 @@ internal sealed class StreamedProduce(TopicProducer producer, string clusterId, 
     {
         try
         {
-            using JsonDocument? record = await input.ReadAsync(stop);
-            if (record is not null)
+            if (await input.ReadAsync(stop) is { } record)
             {
-                await TakeAsync(record.RootElement, input.ObjectBytes, stop);
+                await TakeAsync(record, stop);
                 return true;
             }
-        }
-        catch (JsonException exception)
-        {
-            await _reports.Writer.WriteAsync(Report.Of(FailureTranslation.InvalidJson(exception)), stop);
-            return true;
         }
         catch (Exception exception) when (exception is RequestException or BadHttpRequestException)
         {
@@ -109,9 +105,18 @@ internal sealed class StreamedProduce(TopicProducer producer, string clusterId, 
             : false;
     }
 
-    private async Task TakeAsync(JsonElement record, long sizeBytes, CancellationToken stop)
+    private async Task TakeAsync(byte[] json, CancellationToken stop)
     {
-        Task<ProduceOutcome> outcome = await producer.EnqueueAsync(record);
+        int sizeBytes = json.Length;
+        Task<ProduceOutcome> outcome;
+        try
+        {
+            outcome = await producer.EnqueueAsync(RequestModels.Parse<V3Record>(json)!);
+        }
+        catch (RequestException malformed)
+        {
+            outcome = Task.FromResult(ProduceOutcome.Failed(malformed.Error));
+        }
         Task freed = EnterWindowAsync(sizeBytes);
         // Queue the report before waiting: only its own report frees the window of a record that exceeds the limit.
         await _reports.Writer.WriteAsync(new Report(outcome, sizeBytes), stop);
@@ -168,8 +173,7 @@ internal sealed class StreamedProduce(TopicProducer producer, string clusterId, 
         ProduceOutcome outcome = await report.Outcome.WaitAsync(stop);
         LeaveWindow(report.SizeBytes);
         writer.Reset();
-        ProduceJson.WriteReport(writer, clusterId, topic, outcome);
-        writer.Flush();
+        JsonSerializer.Serialize(writer, ProduceReports.Of(clusterId, topic, outcome), ApiJson.Default.V3Report);
         output.Write("\r\n"u8);
         bool nextIsReady = _reports.Reader.TryPeek(out Report next) && next.Outcome.IsCompleted;
         if (!nextIsReady || output.UnflushedBytes >= SendBytes)

@@ -1,5 +1,6 @@
 using System.Globalization;
 using System.Text.Json;
+using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;
 using StreamCoord.Topics;
@@ -12,11 +13,14 @@ internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders a
     private readonly int _batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
 
     /// <summary>Queues a v3 record, and returns the task of its outcome. Await each call before the next, to keep the order.</summary>
-    public async ValueTask<Task<ProduceOutcome>> EnqueueAsync(JsonElement json)
+    public async ValueTask<Task<ProduceOutcome>> EnqueueAsync(V3Record json)
     {
         try
         {
-            RecordEncoders encoders = await schemas.ResolveAsync(SchemaChoice.OfV3(json, "key"), SchemaChoice.OfV3(json, "value"));
+            RecordEncoders encoders = await schemas.ResolveAsync(
+                SchemaChoice.OfV3(json.Key, isKey: true),
+                SchemaChoice.OfV3(json.Value, isKey: false)
+            );
             return ProduceAsync(ProduceRecordParser.Parse(json, time.GetUtcNow().ToUnixTimeMilliseconds(), encoders));
         }
         catch (RequestException exception)
@@ -36,8 +40,7 @@ internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders a
     {
         try
         {
-            RequireFit(record);
-            return AppendAsync(record, PartitionOf(record));
+            return AppendAsync(record, Place(record));
         }
         catch (RequestException exception)
         {
@@ -45,7 +48,17 @@ internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders a
         }
     }
 
-    private async Task<ProduceOutcome> AppendAsync(ProduceRecord record, int partition) =>
+    /// <summary>Returns a record's partition.</summary>
+    /// <exception cref="RequestException">The record is too large, or names a partition that the topic does not have.</exception>
+    public int Place(ProduceRecord record)
+    {
+        RequireFit(record);
+        return PartitionOf(record);
+    }
+
+    public bool Fits(ProduceRecord record) => BatchLayout.HeaderSizeBytes + record.SizeBytesMax <= _batchBytesMax;
+
+    public async Task<ProduceOutcome> AppendAsync(ProduceRecord record, int partition) =>
         ProduceOutcome.Of(
             record,
             partition,
@@ -55,7 +68,7 @@ internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders a
     private void RequireFit(ProduceRecord record)
     {
         long sizeBytes = BatchLayout.HeaderSizeBytes + record.SizeBytesMax;
-        if (sizeBytes > _batchBytesMax)
+        if (!Fits(record))
         {
             RequestException.Throw(
                 GatewayErrors.TooLarge(

@@ -33,7 +33,11 @@ internal sealed class RecordDecoder(HttpContext context)
     private readonly Tuple<string, SchemaId>?[] _known = [null, null];
 
     public static ApiParameter Parameter { get; } =
-        new("decode", "query", "readable adds keys and values as people read them; true adds the standard JSON of those with a schema.");
+        new(
+            "decode",
+            ParameterKind.Text,
+            "readable adds keys and values as people read them; true adds the standard JSON of those with a schema."
+        );
 
     public bool IsReadable { get; } = ModeOf(context) == "readable";
 

@@ -8,9 +8,10 @@ internal readonly record struct RecordFormats(ByteFormat? Key, ByteFormat? Value
     private static readonly string[] Names = ["auto", .. ReadablePreview.Formats];
 
     public static ApiParameter KeyParameter { get; } =
-        new("key_format", "query", $"The format of readable keys: {string.Join(", ", Names)}.");
+        new("key_format", ParameterKind.Text, $"The format of readable keys: {string.Join(", ", Names)}.");
 
-    public static ApiParameter ValueParameter { get; } = new("value_format", "query", "The format of readable values, like key_format.");
+    public static ApiParameter ValueParameter { get; } =
+        new("value_format", ParameterKind.Text, "The format of readable values, like key_format.");
 
     public static RecordFormats Of(HttpContext context) => new(Read(context, KeyParameter), Read(context, ValueParameter));
 

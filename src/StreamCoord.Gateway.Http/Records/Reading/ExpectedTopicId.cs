@@ -6,7 +6,7 @@ internal static class ExpectedTopicId
     public const string Name = "topic_id";
 
     public static ApiParameter Parameter { get; } =
-        new(Name, "query", "The topic_id of an earlier page. 404 if the topic was deleted and created again.");
+        new(Name, ParameterKind.Text, "The topic_id of an earlier page. 404 if the topic was deleted and created again.");
 
     /// <summary>Refuses the request if it names another id.</summary>
     public static void Require(HttpContext context, string topic, TopicId? actual)

@@ -10,7 +10,7 @@ internal static class ReadIsolation
     public static ApiParameter Parameter { get; } =
         new(
             "isolation",
-            "query",
+            ParameterKind.Text,
             "read_committed (the default); read_uncommitted adds aborted and pending records, marked by transaction."
         );
 

@@ -98,11 +98,19 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
         RequestException.Throw(
             reply.Error switch
             {
-                ErrorCode.OffsetOutOfRange => error with
-                {
-                    Extensions = [("log_start_offset", reply.LogStartOffset.Value), ("high_watermark", reply.HighWatermark.Value)],
-                },
-                ErrorCode.CorruptMessage when reply.SkipTo != Offset.None => error with { Extensions = [("skip_to", reply.SkipTo.Value)] },
+                ErrorCode.OffsetOutOfRange => error.With(problem =>
+                    problem with
+                    {
+                        LogStartOffset = reply.LogStartOffset.Value,
+                        HighWatermark = reply.HighWatermark.Value,
+                    }
+                ),
+                ErrorCode.CorruptMessage when reply.SkipTo != Offset.None => error.With(problem =>
+                    problem with
+                    {
+                        SkipTo = reply.SkipTo.Value,
+                    }
+                ),
                 _ => error,
             }
         );

@@ -17,7 +17,11 @@ internal sealed class ReusedOffsets(IGrainFactory grains, PartitionReads reads)
     private const string Continue = "continue";
 
     public static ApiParameter Parameter { get; } =
-        new(Name, "query", "If the id may be that of a lost record: 'refuse' (default, 410), 'rewind' to the loss, or 'continue'.");
+        new(
+            Name,
+            ParameterKind.Text,
+            "If the id may be that of a lost record: 'refuse' (default, 410), 'rewind' to the loss, or 'continue'."
+        );
 
     public static string ReadChoice(HttpContext context) =>
         IsFromOlderTool(context) ? Continue : RequestParameters.Choice(context, Name, Refuse, Rewind, Continue);

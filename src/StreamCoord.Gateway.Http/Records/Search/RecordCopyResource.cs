@@ -47,10 +47,9 @@ internal sealed class RecordCopyResource(
             await batches.AbandonAsync();
             long copied = lanes.Sum(lane => lane.RecordCount);
             throw new RequestException(
-                error with
+                error.With(problem => problem with { Copied = copied }) with
                 {
                     Detail = $"{error.Detail} Records already copied: {copied}.",
-                    Extensions = [("copied", copied)],
                     IsRetriable = false,
                 }
             );

@@ -24,16 +24,16 @@ internal sealed class RecordScans(
 
     public static ApiParameter[] Parameters { get; } =
     [
-        new("topic", "query", "Can be repeated. Default: every topic that the caller may read, except internal ones."),
-        new("partition", "query", "Only this partition."),
-        new("text", "query", "Text in the key, the value or a header value, ignoring case."),
-        new("key", "query", "The exact key. A topic's key index speeds this up."),
-        new("header", "query", "A header's name, or name=value."),
-        new("json", "query", "Paths and comparisons with and, or and not, such as $.customer.id == 7 and not $.paid == true."),
-        new("from", "query", "The earliest timestamp, in milliseconds since 1970."),
-        new("to", "query", "Only records before this timestamp."),
-        new("from_offset", "query", "The first offset in each partition."),
-        new("to_offset", "query", "Only records before this offset."),
+        new("topic", ParameterKind.Texts, "Can be repeated. Default: every topic that the caller may read, except internal ones."),
+        new("partition", ParameterKind.Number, "Only this partition."),
+        new("text", ParameterKind.Text, "Text in the key, the value or a header value, ignoring case."),
+        new("key", ParameterKind.Text, "The exact key. A topic's key index speeds this up."),
+        new("header", ParameterKind.Text, "A header's name, or name=value."),
+        new("json", ParameterKind.Text, "Paths and comparisons with and, or and not, such as $.customer.id == 7 and not $.paid == true."),
+        new("from", ParameterKind.Number, "The earliest timestamp, in milliseconds since 1970."),
+        new("to", ParameterKind.Number, "Only records before this timestamp."),
+        new("from_offset", ParameterKind.Number, "The first offset in each partition."),
+        new("to_offset", ParameterKind.Number, "Only records before this offset."),
         RecordFormats.KeyParameter,
         RecordFormats.ValueParameter,
     ];

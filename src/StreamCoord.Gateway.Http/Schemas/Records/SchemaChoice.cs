@@ -1,4 +1,5 @@
 using System.Text.Json;
+using StreamCoord.Api.Models;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Payloads;
 
@@ -18,19 +19,19 @@ internal sealed record SchemaChoice(
     /// <summary>The REST Proxy's name of a type.</summary>
     public static string NameOf(SchemaType type) => type == SchemaType.Json ? "JSONSCHEMA" : type.ToString().ToUpperInvariant();
 
-    public static SchemaChoice? OfV2(JsonElement body, string part, SchemaType type) =>
-        NumberOf(body, $"{part}_schema_id") is { } id ? new(part == "key", type, Id: id)
-        : TextOf(body, $"{part}_schema") is { } text ? new(part == "key", type, text)
+    public static SchemaChoice? OfV2(bool isKey, SchemaType type, int? id, string? text) =>
+        id is not null ? new(isKey, type, Id: id)
+        : text is not null ? new(isKey, type, text)
         : null;
 
     /// <summary>Returns null if the key or value is absent, or its type needs no schema.</summary>
-    public static SchemaChoice? OfV3(JsonElement record, string part)
+    public static SchemaChoice? OfV3(V3Data? part, bool isKey)
     {
-        if (Find(record, part) is not { ValueKind: JsonValueKind.Object } holder)
+        if (part is null)
         {
             return null;
         }
-        string? name = TextOf(holder, "type");
+        string? name = part.Type;
         SchemaType? type = name switch
         {
             "AVRO" => SchemaType.Avro,
@@ -42,15 +43,7 @@ internal sealed record SchemaChoice(
         {
             return null;
         }
-        var choice = new SchemaChoice(
-            part == "key",
-            type,
-            TextOf(holder, "schema"),
-            NumberOf(holder, "schema_id"),
-            NumberOf(holder, "schema_version"),
-            TextOf(holder, "subject"),
-            StrategyOf(holder)
-        );
+        var choice = new SchemaChoice(isKey, type, part.Schema, part.SchemaId, part.SchemaVersion, part.Subject, StrategyOf(part));
         return choice switch
         {
             { Text: not null, Type: null } => throw Refusal("'schema' needs a 'type'."),
@@ -72,8 +65,8 @@ internal sealed record SchemaChoice(
             _ => new(part == "key", Id: RequestParameters.Number(context, $"{part}_schema", 0, 0, int.MaxValue)),
         };
 
-    private static SubjectStrategy? StrategyOf(JsonElement holder) =>
-        TextOf(holder, "subject_name_strategy") switch
+    private static SubjectStrategy? StrategyOf(V3Data part) =>
+        part.SubjectNameStrategy switch
         {
             null => null,
             "TOPIC_NAME" => SubjectStrategy.TopicName,
@@ -81,30 +74,6 @@ internal sealed record SchemaChoice(
             "TOPIC_RECORD_NAME" => SubjectStrategy.TopicRecordName,
             _ => throw Refusal("'subject_name_strategy' must be TOPIC_NAME, RECORD_NAME or TOPIC_RECORD_NAME."),
         };
-
-    private static JsonElement? Find(JsonElement holder, string name) =>
-        holder.ValueKind == JsonValueKind.Object
-        && holder.TryGetProperty(name, out JsonElement value)
-        && value.ValueKind != JsonValueKind.Null
-            ? value
-            : null;
-
-    private static string? TextOf(JsonElement holder, string name)
-    {
-        try
-        {
-            return Find(holder, name)?.GetString();
-        }
-        catch (InvalidOperationException)
-        {
-            throw new RequestException(GatewayErrors.Unprocessable($"'{name}' is not a valid string."));
-        }
-    }
-
-    private static int? NumberOf(JsonElement holder, string name) =>
-        Find(holder, name) is not { } value ? null
-        : int.TryParse(System.Runtime.InteropServices.JsonMarshal.GetRawUtf8Value(value).Trim((byte)'"'), out int number) ? number
-        : throw Refusal($"'{name}' is not a whole number.");
 
     private static RequestException Refusal(string detail) => new(GatewayErrors.InvalidRequest($"Bad Request: {detail}"));
 }

@@ -1,3 +1,4 @@
+using StreamCoord.Api.Models;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Topics;
@@ -7,7 +8,7 @@ internal static class ConfigChanges
 {
     /// <summary>Reads the new value of one config from the body.</summary>
     public static async Task<ConfigChange> ReadValueAsync(HttpContext context, string name) =>
-        new(name, (await JsonBody.ReadAsync(context, RequestJson.Default.ConfigValueBody)).Value);
+        new(name, (await JsonBody.ReadAsync<ConfigValueBody>(context)).Value);
 
     /// <summary>Reads a list of changes from the body.</summary>
     /// <param name="context">The request.</param>
@@ -17,17 +18,13 @@ internal static class ConfigChanges
         Func<string, string> require
     )
     {
-        AlterConfigsBody body = await JsonBody.ReadAsync(context, RequestJson.Default.AlterConfigsBody);
-        if (body.Data is null)
-        {
-            RequestException.Throw(GatewayErrors.Unprocessable("Payload error. 'data' is required: an array of changes."));
-        }
+        AlterConfigsBody body = await JsonBody.ReadAsync<AlterConfigsBody>(context);
         return ([.. body.Data.Select(operation => ChangeOf(operation, require))], body.ValidateOnly ?? false);
     }
 
-    private static ConfigChange ChangeOf(ConfigOperationBody? operation, Func<string, string> require)
+    private static ConfigChange ChangeOf(ConfigOperationBody operation, Func<string, string> require)
     {
-        if (operation?.Name is not { Length: > 0 } name)
+        if (operation.Name is not { Length: > 0 } name)
         {
             throw new RequestException(GatewayErrors.Unprocessable("Payload error. Each change needs a 'name'."));
         }

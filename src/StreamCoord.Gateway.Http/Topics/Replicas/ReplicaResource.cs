@@ -33,6 +33,7 @@ internal sealed class ReplicaResource(IGrainFactory grains, PartitionReads reads
 
     public async Task<KafkaPartitionWithOffsets> GetOffsetAsync(HttpContext context)
     {
+        RequestParameters.Choice(context, "offset_type", "earliest_and_latest", "earliest", "latest");
         (TopicDescription topic, PartitionAssignment partition) = await FindAsync(context);
         var wanted = new TopicPartition(topic.Name, partition.Partition);
         Offset beginning = await reads.RequireOffsetAsync(wanted, OffsetTimestamps.Earliest, context.RequestAborted);

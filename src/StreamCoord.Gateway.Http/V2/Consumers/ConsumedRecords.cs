@@ -21,17 +21,23 @@ internal sealed class ConsumedRecords : IDisposable
     private readonly long _bytesMax;
     private readonly RequestMemory _memory;
     private readonly RecordDecoder? _decoder;
+    private readonly Poll? _poll;
     private readonly List<(FetchPlan Plan, Offset Next)> _moves = [];
     private long _bytes;
     private int _foundCount;
     private long _takenBytes;
 
-    /// <summary>Starts a response.</summary>
-    public ConsumedRecords(EmbeddedFormat format, long bytesMax, RequestMemory memory, RecordDecoder? decoder)
+    /// <summary>Starts a response. With a poll, it is that of /v1.</summary>
+    public ConsumedRecords(EmbeddedFormat format, long bytesMax, RequestMemory memory, RecordDecoder? decoder, Poll? poll)
     {
         (_format, _bytesMax, _memory) = (format, Math.Min(bytesMax, memory.AnswerBytesMax), memory);
-        _decoder = decoder;
+        (_decoder, _poll) = (decoder, poll);
         _writer = new Utf8JsonWriter(_body, JsonReply.WriterOptions);
+        if (poll is not null)
+        {
+            _writer.WriteStartObject();
+            _writer.WritePropertyName("records");
+        }
         _writer.WriteStartArray();
     }
 
@@ -53,6 +59,11 @@ internal sealed class ConsumedRecords : IDisposable
     public ReadOnlyMemory<byte> Complete()
     {
         _writer.WriteEndArray();
+        if (_poll is not null)
+        {
+            _writer.WriteString("receipt", _poll.Receipt);
+            _writer.WriteEndObject();
+        }
         _writer.Flush();
         return _body.WrittenMemory;
     }
@@ -153,7 +164,7 @@ internal sealed class ConsumedRecords : IDisposable
                     return (next, null);
                 }
                 isFirst = false;
-                IsFull = _bytes >= _bytesMax || ++_foundCount >= RecordsMax;
+                IsFull = _bytes >= _bytesMax || ++_foundCount >= (_poll?.RecordsMax ?? RecordsMax);
                 next = record.Offset + 1;
             }
             if (reader.Problem != BatchProblem.None)
@@ -182,6 +193,11 @@ internal sealed class ConsumedRecords : IDisposable
                 continue;
             }
             Count++;
+            if (_poll is not null)
+            {
+                RecordJson.Write(_writer, plan.Partition, record, _decoder);
+                continue;
+            }
             _writer.WriteStartObject();
             _writer.WriteString("topic", plan.Partition.Topic);
             WriteData("key", DataOf(plan, record, isKey: true));
@@ -276,3 +292,6 @@ internal sealed class ConsumedRecords : IDisposable
         return !reader.Read();
     }
 }
+
+/// <summary>A read in /v1, with the receipt that its response carries.</summary>
+internal sealed record Poll(string Receipt, int RecordsMax);

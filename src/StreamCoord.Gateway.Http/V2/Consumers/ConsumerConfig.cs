@@ -20,7 +20,11 @@ internal sealed record ConsumerConfig(
     int RequestTimeoutMs,
     string ClientHost,
     Principal? Owner
-);
+)
+{
+    /// <summary>Whether it was created in /v1, and commits by receipt. Each version of the API sees only its own consumers.</summary>
+    public bool IsOfV1 { get; init; }
+}
 
 /// <summary>Where a consumer begins in a partition without a committed offset.</summary>
 internal enum OffsetReset

@@ -40,6 +40,7 @@ internal sealed class ConsumerInstance : IAsyncDisposable
         (_grains, Config, _time, _logger) = (grains, config, time, logger);
         _group = grains.GetGrain<IConsumerGroupGrain>(config.Group);
         Offsets = new OffsetStore(_group, State);
+        Receipts = new Receipts(State, Offsets);
         _reader = new ConsumerReader(grains, config, State, Offsets, memory, time);
         _usedAt = time.GetTimestamp();
     }
@@ -52,6 +53,9 @@ internal sealed class ConsumerInstance : IAsyncDisposable
 
     /// <summary>Its group's offsets.</summary>
     public OffsetStore Offsets { get; }
+
+    /// <summary>Its uncommitted poll, if it is of /v1. Used only within <see cref="UseAsync{T}"/>.</summary>
+    public Receipts Receipts { get; }
 
     /// <summary>The time since the last operation, or zero while one is in progress.</summary>
     public TimeSpan Idle => Volatile.Read(ref _usesCount) > 0 ? TimeSpan.Zero : _time.GetElapsedTime(Volatile.Read(ref _usedAt));
@@ -84,6 +88,17 @@ internal sealed class ConsumerInstance : IAsyncDisposable
             Interlocked.Decrement(ref _usesCount);
         }
     }
+
+    /// <inheritdoc cref="UseAsync{T}"/>
+    public Task UseAsync(Func<CancellationToken, Task> use, CancellationToken stop) =>
+        UseAsync(
+            async over =>
+            {
+                await use(over);
+                return 0;
+            },
+            stop
+        );
 
     /// <summary>Joins the group with a new subscription, ending any previous membership first.</summary>
     /// <param name="subscribe">Updates the state. Returns an error message, or null on success.</param>

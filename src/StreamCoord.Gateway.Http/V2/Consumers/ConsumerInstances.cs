@@ -42,7 +42,7 @@ internal sealed class ConsumerInstances : IDisposable
 
     /// <summary>Creates a consumer.</summary>
     /// <exception cref="RequestException">The name is in use or the consumer limit is reached.</exception>
-    public void Create(ConsumerConfig config)
+    public ConsumerInstance Create(ConsumerConfig config)
     {
         if (Interlocked.Increment(ref _count) > _options.ConsumersMax)
         {
@@ -54,23 +54,33 @@ internal sealed class ConsumerInstances : IDisposable
                 )
             );
         }
-        if (!_instances.TryAdd((config.Group, config.Name), new ConsumerInstance(_grains, config, _memory, _time, _logger)))
+        var instance = new ConsumerInstance(_grains, config, _memory, _time, _logger);
+        if (!_instances.TryAdd((config.Group, config.Name), instance))
         {
             Interlocked.Decrement(ref _count);
             RequestException.Throw(V2Errors.ConsumerExists(config.Group, config.Name));
         }
+        return instance;
     }
 
     /// <summary>Returns the consumer named in the request path.</summary>
     /// <exception cref="RequestException">The caller owns no consumer with that name.</exception>
-    public ConsumerInstance Get(HttpContext context)
-    {
-        string group = RequestParameters.Group(context);
-        string name = RequestParameters.Route(context, "instance");
-        return _instances.TryGetValue((group, name), out ConsumerInstance? instance) && instance.Config.Owner == context.Caller()
+    public ConsumerInstance Get(HttpContext context) =>
+        Find(context)
+        ?? throw new RequestException(
+            V2Errors.ConsumerNotFound(RequestParameters.Group(context), RequestParameters.Route(context, "instance"))
+        );
+
+    /// <summary>Like <see cref="Get"/>, but returns null.</summary>
+    public ConsumerInstance? Find(HttpContext context) =>
+        _instances.TryGetValue(
+            (RequestParameters.Group(context), RequestParameters.Route(context, "instance")),
+            out ConsumerInstance? instance
+        )
+        && instance.Config.Owner == context.Caller()
+        && instance.Config.IsOfV1 != ApiVersions.IsV2(context.Request.Path)
             ? instance
-            : throw new RequestException(V2Errors.ConsumerNotFound(group, name));
-    }
+            : null;
 
     /// <summary>Deletes the consumer named in the request path. On completion it has left its group.</summary>
     /// <exception cref="RequestException">The caller owns no consumer with that name.</exception>
@@ -83,7 +93,8 @@ internal sealed class ConsumerInstances : IDisposable
         _expiry.Dispose();
     }
 
-    private async Task EndAsync(ConsumerInstance instance)
+    /// <summary>Deletes a consumer unless that has happened.</summary>
+    public async Task EndAsync(ConsumerInstance instance)
     {
         if (_instances.TryRemove(KeyValuePair.Create((instance.Config.Group, instance.Config.Name), instance)))
         {

@@ -215,13 +215,19 @@ internal sealed class ConsumerState
             return isValid;
         });
 
-    /// <summary>Undoes an advance whose records did not reach the client, unless the position or assignment has changed since.</summary>
-    public void Retract(FetchPlan plan, Offset next) =>
+    /// <summary>
+    /// Undoes advances whose records may not have reached the client, unless the position has changed since. A rebalance does not prevent
+    /// this, because a retained partition keeps its position.
+    /// </summary>
+    public void Retract(IEnumerable<(FetchPlan Plan, Offset Next)> moves) =>
         Locked(() =>
         {
-            if (IsValid(plan with { From = next }))
+            foreach ((FetchPlan plan, Offset next) in moves.Reverse())
             {
-                _partitions[plan.Partition] = _partitions[plan.Partition] with { Position = plan.From };
+                if (_partitions.TryGetValue(plan.Partition, out Progress progress) && progress.Position == next)
+                {
+                    _partitions[plan.Partition] = progress with { Position = plan.From };
+                }
             }
             return 0;
         });

@@ -1,6 +1,7 @@
 using System.Globalization;
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
 
 namespace StreamCoord.Gateway.Http.V2;
 
@@ -14,25 +15,11 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
     {
         string contentType = MediaTypes.AnswerTo(context.Request);
         string group = GroupOf(context);
-        CreateConsumerBody body = await V2Body.TryReadAsync(context, ConsumerJson.Default.CreateConsumerBody)
-            ?? new CreateConsumerBody(null, null, null, null, null, null, null);
+        CreateConsumerBody body = await V2Body.TryReadAsync<CreateConsumerBody>(context) ?? new();
         ConsumerConfig config = ConfigOf(context, group, body);
         instances.Create(config);
-        string baseUri =
-            $"{context.Request.Scheme}://{options.Value.AdvertisedEndpoint ?? context.Request.Host.ToString()}{context.Request.PathBase}"
-            + $"/consumers/{Uri.EscapeDataString(group)}/instances/{Uri.EscapeDataString(config.Name)}";
-        await JsonReply.WriteAsync(
-            context,
-            StatusCodes.Status200OK,
-            writer =>
-            {
-                writer.WriteStartObject();
-                writer.WriteString("instance_id", config.Name);
-                writer.WriteString("base_uri", baseUri);
-                writer.WriteEndObject();
-            },
-            contentType
-        );
+        string path = $"/consumers/{Uri.EscapeDataString(group)}/instances/{Uri.EscapeDataString(config.Name)}";
+        await JsonReply.WriteModelAsync(context, new V2Consumer(config.Name, AddressOf(context) + path), contentType);
     }
 
     public async Task DeleteAsync(HttpContext context)
@@ -41,7 +28,11 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
-    private static string GroupOf(HttpContext context)
+    /// <summary>The address at which the client reaches this silo again.</summary>
+    public string AddressOf(HttpContext context) =>
+        $"{context.Request.Scheme}://{options.Value.AdvertisedEndpoint ?? context.Request.Host.ToString()}{context.Request.PathBase}";
+
+    public static string GroupOf(HttpContext context)
     {
         string group = RequestParameters.Group(context);
         return group.Length <= NameLengthMax
@@ -49,7 +40,7 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
             : throw new RequestException(V2Errors.InvalidConfig($"a group name must not exceed {NameLengthMax} characters."));
     }
 
-    private ConsumerConfig ConfigOf(HttpContext context, string group, CreateConsumerBody body)
+    public ConsumerConfig ConfigOf(HttpContext context, string group, CreateConsumerBody body)
     {
         string name = body.Name ?? body.Id ?? $"rest-consumer-{Guid.NewGuid():N}";
         if (name.Length is 0 or > NameLengthMax || name.Any(c => char.IsControl(c) || c == '/'))
@@ -58,7 +49,7 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
                 V2Errors.InvalidConfig($"'name' must have 1 to {NameLengthMax} characters, without slashes or control characters.")
             );
         }
-        RequireNumber("fetch.min.bytes", body.FetchMinBytes, 1, 1, int.MaxValue);
+        RequireNumber("fetch.min.bytes", body.FetchMinBytes ?? body.ResponseMinBytes, 1, 1, int.MaxValue);
         return new ConsumerConfig(
             group,
             name,
@@ -67,7 +58,7 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
             FlagOf(body.AutoCommitEnable),
             RequireNumber(
                 "consumer.request.timeout.ms",
-                body.ConsumerRequestTimeoutMs,
+                body.ConsumerRequestTimeoutMs ?? body.RequestWaitMs,
                 options.Value.ConsumerRequestTimeoutMs,
                 0,
                 RequestTimeoutMsLimit

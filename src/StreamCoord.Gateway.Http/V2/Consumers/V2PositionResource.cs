@@ -1,4 +1,6 @@
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
@@ -11,9 +13,20 @@ internal sealed class V2PositionResource(PartitionReads reads, ConsumerInstances
     public async Task SeekAsync(HttpContext context)
     {
         ConsumerInstance instance = instances.Get(context);
-        OffsetsBody body = await V2Body.ReadAsync(context, ConsumerJson.Default.OffsetsBody);
-        List<OffsetToCommit> offsets = V2Positions.OffsetsOf(body, options.Value.ConsumerPartitionsMax);
-        await SeekAsync(context, instance, [.. offsets.Select(offset => (offset.Partition, offset.Offset))]);
+        int countMax = options.Value.ConsumerPartitionsMax;
+        SeekBody body = await V2Body.ReadAsync<SeekBody>(context, countMax);
+        if (body is { Offsets: null, Timestamps: null })
+        {
+            RequestException.Throw(GatewayErrors.Unprocessable("Payload error. 'offsets' or 'timestamps' is required."));
+        }
+        List<OffsetToCommit> offsets = V2Positions.OffsetsOf(body.Offsets ?? [], countMax);
+        IReadOnlyList<TimestampBody> times = body.Timestamps ?? [];
+        long[] timesMs = [.. times.Select(each => Math.Max(0, ProduceRecordParser.ParseTimestamp(each.Timestamp)))];
+        (TopicPartition, Offset)[] found = await Task.WhenAll(
+            RequireDescribable(context, [.. times.Select(each => new PartitionBody(each.Topic, each.Partition))])
+                .Zip(timesMs, (partition, timeMs) => FindAsync(partition, timeMs, context.RequestAborted))
+        );
+        await SeekAsync(context, instance, [.. offsets.Select(offset => (offset.Partition, offset.Offset)), .. found]);
     }
 
     public Task SeekToBeginningAsync(HttpContext context) => SeekAsync(context, OffsetTimestamps.Earliest);
@@ -23,8 +36,10 @@ internal sealed class V2PositionResource(PartitionReads reads, ConsumerInstances
     public async Task CommitAsync(HttpContext context)
     {
         ConsumerInstance instance = instances.Get(context);
-        OffsetsBody? body = await V2Body.TryReadAsync(context, ConsumerJson.Default.OffsetsBody);
-        IReadOnlyList<OffsetToCommit>? offsets = body is null ? null : V2Positions.OffsetsOf(body, options.Value.ConsumerPartitionsMax);
+        OffsetsBody? body = await V2Body.TryReadAsync<OffsetsBody>(context, options.Value.ConsumerPartitionsMax);
+        IReadOnlyList<OffsetToCommit>? offsets = body is null
+            ? null
+            : V2Positions.OffsetsOf(body.Offsets, options.Value.ConsumerPartitionsMax);
         foreach (
             string topic in (offsets?.Select(offset => offset.Partition) ?? instance.State.Assignment)
                 .Select(partition => partition.Topic)
@@ -42,15 +57,10 @@ internal sealed class V2PositionResource(PartitionReads reads, ConsumerInstances
                         ? instance.Offsets.CommitAllAsync()
                         : instance.Offsets.CommitAsync([.. offsets.Select(offset => offset with { Offset = offset.Offset + 1 })])
                 );
-                return 0;
             },
             context.RequestAborted
         );
-        await V2Json.AnswerAsync(context, writer =>
-        {
-            writer.WriteStartArray();
-            writer.WriteEndArray();
-        });
+        await V2Json.AnswerAsync<IReadOnlyList<OffsetBody>>(context, []);
     }
 
     public async Task GetCommittedAsync(HttpContext context)
@@ -61,29 +71,23 @@ internal sealed class V2PositionResource(PartitionReads reads, ConsumerInstances
             _ => instance.Offsets.FetchAsync(partitions),
             context.RequestAborted
         );
-        await V2Json.AnswerAsync(context, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteStartArray("offsets");
-            foreach (FetchedOffset offset in committed.Where(offset => offset.Offset != Offset.None))
-            {
-                writer.WriteStartObject();
-                writer.WriteString("topic", offset.Partition.Topic);
-                writer.WriteNumber("partition", offset.Partition.Partition);
-                writer.WriteNumber("offset", offset.Offset.Value);
-                writer.WriteString("metadata", offset.Metadata);
-                writer.WriteEndObject();
-            }
-            writer.WriteEndArray();
-            writer.WriteEndObject();
-        });
+        await V2Json.AnswerAsync(
+            context,
+            new OffsetsBody([
+                .. from each in committed
+                where each.Offset != Offset.None
+                select new OffsetBody(each.Partition.Topic, each.Partition.Partition, each.Offset.Value, each.Metadata),
+            ])
+        );
     }
 
-    /// <summary>Reads the partitions in the body. As in Kafka, looking up their offsets requires the Describe permission.</summary>
-    private async Task<List<TopicPartition>> ReadPartitionsAsync(HttpContext context)
+    private async Task<List<TopicPartition>> ReadPartitionsAsync(HttpContext context) =>
+        RequireDescribable(context, (await V2Body.ReadAsync<PartitionsBody>(context, options.Value.ConsumerPartitionsMax)).Partitions);
+
+    /// <summary>As in Kafka, looking up the offsets of partitions requires the Describe permission.</summary>
+    private List<TopicPartition> RequireDescribable(HttpContext context, IReadOnlyList<PartitionBody> given)
     {
-        PartitionsBody body = await V2Body.ReadAsync(context, ConsumerJson.Default.PartitionsBody);
-        List<TopicPartition> partitions = V2Positions.PartitionsOf(body, options.Value.ConsumerPartitionsMax);
+        List<TopicPartition> partitions = V2Positions.PartitionsOf(given, options.Value.ConsumerPartitionsMax);
         foreach (string topic in partitions.Select(partition => partition.Topic).Distinct())
         {
             context.RequireTopic(AclOperation.Describe, topic);
@@ -95,19 +99,20 @@ internal sealed class V2PositionResource(PartitionReads reads, ConsumerInstances
     {
         ConsumerInstance instance = instances.Get(context);
         List<TopicPartition> partitions = await ReadPartitionsAsync(context);
-        (TopicPartition, Offset)[] positions = await Task.WhenAll(
-            partitions.Select(async partition =>
-            {
-                OffsetReply reply = await reads.FindOffsetAsync(partition, where, IsolationLevel.ReadCommitted, context.RequestAborted);
-                return reply.Error switch
-                {
-                    ErrorCode.None => (partition, reply.Offset),
-                    ErrorCode.UnknownTopicOrPartition => throw new RequestException(V2Errors.PartitionNotFound(partition)),
-                    _ => throw new RequestException(V2Errors.Of(reply.Error, reply.Message)),
-                };
-            })
-        );
-        await SeekAsync(context, instance, positions);
+        await SeekAsync(context, instance, await Task.WhenAll(partitions.Select(each => FindAsync(each, where, context.RequestAborted))));
+    }
+
+    // A time after the last record means the end.
+    private async Task<(TopicPartition, Offset)> FindAsync(TopicPartition partition, long where, CancellationToken stop)
+    {
+        OffsetReply reply = await reads.FindOffsetAsync(partition, where, IsolationLevel.ReadCommitted, stop);
+        return reply.Error switch
+        {
+            ErrorCode.None when reply.Offset == Offset.None && where >= 0 => await FindAsync(partition, OffsetTimestamps.Latest, stop),
+            ErrorCode.None => (partition, reply.Offset),
+            ErrorCode.UnknownTopicOrPartition => throw new RequestException(V2Errors.PartitionNotFound(partition)),
+            _ => throw new RequestException(V2Errors.Of(reply.Error, reply.Message)),
+        };
     }
 
     private static async Task SeekAsync(HttpContext context, ConsumerInstance instance, (TopicPartition, Offset)[] positions)

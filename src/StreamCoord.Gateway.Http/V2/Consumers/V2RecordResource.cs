@@ -25,13 +25,25 @@ internal sealed class V2RecordResource(
         ConsumerInstance instance = instances.Get(context);
         string contentType = MediaTypes.RecordsTo(context.Request, instance.Config.Format);
         int timeoutMs = RequestParameters.Number(context, "timeout", instance.Config.RequestTimeoutMs, 0, TimeoutMsLimit);
-        long bytesMax = BytesMaxOf(context);
+        await SendAsync(context, instance, timeoutMs, BytesMaxOf(context), contentType, poll: null);
+    }
+
+    /// <summary>Reads a consumer's next records, and sends them.</summary>
+    public async Task SendAsync(
+        HttpContext context,
+        ConsumerInstance instance,
+        int timeoutMs,
+        long bytesMax,
+        string contentType,
+        Poll? poll
+    )
+    {
         RecordDecoder? decoder = instance.Config.Format.ToSchemaType() is null ? RecordDecoder.IfRequested(context) : new(context);
         await instance.UseAsync(
             async stop =>
             {
                 using IDisposable share = budget.Take(bytesMax);
-                using var records = new ConsumedRecords(instance.Config.Format, bytesMax, memory, decoder);
+                using var records = new ConsumedRecords(instance.Config.Format, bytesMax, memory, decoder, poll);
                 try
                 {
                     await instance.ReadAsync(
@@ -40,18 +52,19 @@ internal sealed class V2RecordResource(
                         topic => context.RequireTopic(AclOperation.Read, topic),
                         stop
                     );
+                    if (poll is not null)
+                    {
+                        // Without records, the advances have only skipped markers and aborted transactions.
+                        instance.Receipts.Hold(poll.Receipt, records.Count > 0 ? records.Moves : []);
+                    }
                     await WriteAsync(context, records, contentType);
                 }
                 catch
                 {
                     // The client did not receive these records, so their positions must not be committed.
-                    foreach ((FetchPlan plan, Offset next) in records.Moves)
-                    {
-                        instance.State.Retract(plan, next);
-                    }
+                    instance.State.Retract(records.Moves);
                     throw;
                 }
-                return 0;
             },
             context.RequestAborted
         );

@@ -1,4 +1,5 @@
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
 using StreamCoord.Security;
 using StreamCoord.Topics;
 
@@ -15,16 +16,9 @@ internal sealed class V2SubscriptionResource(
     public async Task SubscribeAsync(HttpContext context)
     {
         ConsumerInstance instance = instances.Get(context);
-        SubscriptionBody body = await V2Body.ReadAsync(context, ConsumerJson.Default.SubscriptionBody);
+        SubscriptionBody body = await V2Body.ReadAsync<SubscriptionBody>(context);
         Func<ConsumerState, string?> subscribe = await SubscriptionOfAsync(context, body);
-        await instance.UseAsync(
-            async _ =>
-            {
-                await instance.SubscribeAsync(subscribe, context.TopicReading());
-                return 0;
-            },
-            context.RequestAborted
-        );
+        await instance.UseAsync(_ => instance.SubscribeAsync(subscribe, context.TopicReading()), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -34,38 +28,21 @@ internal sealed class V2SubscriptionResource(
         IEnumerable<string> topics = state.Pattern is null
             ? state.Topics
             : state.Assignment.Select(partition => partition.Topic).Distinct();
-        await V2Json.AnswerAsync(context, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteStartArray("topics");
-            foreach (string topic in topics)
-            {
-                writer.WriteStringValue(topic);
-            }
-            writer.WriteEndArray();
-            writer.WriteEndObject();
-        });
+        await V2Json.AnswerAsync(context, new SubscriptionBody([.. topics]));
     }
 
     public async Task UnsubscribeAsync(HttpContext context)
     {
         ConsumerInstance instance = instances.Get(context);
-        await instance.UseAsync(
-            async _ =>
-            {
-                await instance.UnsubscribeAsync();
-                return 0;
-            },
-            context.RequestAborted
-        );
+        await instance.UseAsync(_ => instance.UnsubscribeAsync(), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
     public async Task AssignAsync(HttpContext context)
     {
         ConsumerInstance instance = instances.Get(context);
-        PartitionsBody body = await V2Body.ReadAsync(context, ConsumerJson.Default.PartitionsBody);
-        List<TopicPartition> partitions = V2Positions.PartitionsOf(body, options.Value.ConsumerPartitionsMax);
+        PartitionsBody body = await V2Body.ReadAsync<PartitionsBody>(context, options.Value.ConsumerPartitionsMax);
+        List<TopicPartition> partitions = V2Positions.PartitionsOf(body.Partitions, options.Value.ConsumerPartitionsMax);
         RequireReadable(context, partitions.Select(partition => partition.Topic).Distinct());
         string? problem = await instance.UseAsync(_ => Task.FromResult(instance.State.Assign(partitions)), context.RequestAborted);
         if (problem is not null)
@@ -78,7 +55,10 @@ internal sealed class V2SubscriptionResource(
     public async Task GetAssignmentAsync(HttpContext context)
     {
         IReadOnlyList<TopicPartition> partitions = instances.Get(context).State.Assignment;
-        await V2Json.AnswerAsync(context, writer => V2Json.WritePartitions(writer, partitions));
+        await V2Json.AnswerAsync(
+            context,
+            new PartitionsBody([.. partitions.Select(each => new PartitionBody(each.Topic, each.Partition))])
+        );
     }
 
     private void RequireReadable(HttpContext context, IEnumerable<string> topics)
@@ -90,7 +70,8 @@ internal sealed class V2SubscriptionResource(
         }
     }
 
-    private async Task<Func<ConsumerState, string?>> SubscriptionOfAsync(HttpContext context, SubscriptionBody body)
+    /// <summary>Checks a subscription and the caller's rights, and returns the step that applies it.</summary>
+    public async Task<Func<ConsumerState, string?>> SubscriptionOfAsync(HttpContext context, SubscriptionBody body)
     {
         if ((body.Topics is null) == (body.TopicPattern is null))
         {
@@ -110,11 +91,11 @@ internal sealed class V2SubscriptionResource(
             );
         }
         string? illegal = body.Topics.FirstOrDefault(topic => TopicName.Check(topic) is not null);
-        if (illegal is not null || body.Topics.Contains(null))
+        if (illegal is not null)
         {
             RequestException.Throw(GatewayErrors.Unprocessable($"Payload error. {TopicName.Check(illegal)}"));
         }
-        string[] topics = [.. body.Topics.Distinct()!];
+        string[] topics = [.. body.Topics.Distinct()];
         RequireReadable(context, topics);
         return state => state.Subscribe(topics);
     }

@@ -24,7 +24,7 @@ internal sealed class TreeResource(ITreeInspector tree, ZNodeRequests requests)
             znode.Data is { } data
                 ? Previews.Of(data.Span, RequestParameters.Number(context, "data_bytes", DataBytesDefault, 0, DataBytesMax))
                 : null,
-            ToJson(znode.Stat.Value),
+            ZNodeModels.StatOf(znode),
             [.. acl.Acl!.Select(AclText.Format)]
         );
     }
@@ -73,19 +73,6 @@ internal sealed class TreeResource(ITreeInspector tree, ZNodeRequests requests)
             stat.MtimeMs,
             stat.EphemeralOwner == SessionId.None ? null : stat.EphemeralOwner.ToString()
         );
-
-    private static JsonObject ToJson(ZNodeStat stat)
-    {
-        var json = new ArrayBufferWriter<byte>();
-        using (var writer = new Utf8JsonWriter(json))
-        {
-            writer.WriteStartObject();
-            ZNodeJson.WriteStat(writer, stat);
-            writer.WriteEndObject();
-        }
-
-        return JsonNode.Parse(json.WrittenSpan)!["stat"]!.AsObject();
-    }
 
     // A znode that the caller may list but not read has only its path.
     private Page<ZNodeSummary> Summarize(HttpContext context, ZNodeCaller caller, string prefix, IReadOnlyList<string> names)

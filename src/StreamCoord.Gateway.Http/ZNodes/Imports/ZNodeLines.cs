@@ -73,15 +73,15 @@ internal static class ZNodeLines
         ImportedZNode? znode;
         try
         {
-            znode = JsonSerializer.Deserialize(line.IsSingleSegment ? line.FirstSpan : line.ToArray(), ApiJson.Default.ImportedZNode);
+            znode = RequestModels.Parse<ImportedZNode>(line.IsSingleSegment ? line.FirstSpan : line.ToArray());
         }
-        catch (JsonException failure)
+        catch (RequestException failure)
         {
-            throw Invalid($"Znode number {number} cannot be read: {JsonErrors.Reason(failure)}");
+            throw Invalid($"Znode number {number} cannot be read: {failure.Message}");
         }
-        if (znode?.Path is null || znode.Acl?.Any(entry => entry?.Scheme is null || entry.Id is null) == true)
+        if (znode is null)
         {
-            throw Invalid($"Znode number {number} lacks its path, or the scheme or id of an ACL entry.");
+            throw Invalid($"Znode number {number} is null instead of an object.");
         }
         return new WholeZNode
         {

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using StreamCoord.Api.Models;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;
@@ -8,36 +9,34 @@ internal sealed class SessionResource(ZNodeRequests requests, ClusterIdentity cl
 {
     private const int BodyBytesMax = 4096;
 
-    public async Task OpenAsync(HttpContext context)
+    public async Task<OpenedSession> OpenAsync(HttpContext context)
     {
         byte[] body = await ZNodeBody.ReadAsync(context, BodyBytesMax, $"A session request must not exceed {BodyBytesMax} bytes.");
-        int timeoutMs = OpenSessionBody.Read(body).TimeoutMs;
+        int timeoutMs = (ZNodeBody.Parse<SessionCreation>(body) ?? new()).TimeoutMs;
+        if (timeoutMs < 1)
+        {
+            RequestException.Throw(ZNodeErrors.BadArguments($"timeout_ms is {timeoutMs}: expected a positive number."));
+        }
         ZNodeCaller caller = await requests.CallerAsync(context);
         ZNodeReply reply = await requests.SendAsync(context, caller, new OpenSessionOperation(timeoutMs, cluster.NodeId));
         SessionGrant session = reply.Session!;
         context.Response.Headers.Location = $"/v1/sessions/{session.Session}";
         context.Response.Headers.CacheControl = "no-store";
-        await JsonReply.WriteAsync(context, StatusCodes.Status201Created, writer =>
-        {
-            writer.WriteStartObject();
-            writer.WriteString("id", session.Session.ToString());
-            writer.WriteBase64String("password", session.Password.Span);
-            writer.WriteNumber("timeout_ms", session.TimeoutMs);
-            writer.WriteEndObject();
-        });
+        context.Response.StatusCode = StatusCodes.Status201Created;
+        return new OpenedSession(session.Session.ToString(), Convert.ToBase64String(session.Password.Span), session.TimeoutMs);
     }
 
-    public async Task GetAsync(HttpContext context)
+    public async Task<SessionState> GetAsync(HttpContext context)
     {
         SessionGrant session = await ResumeAsync(context);
         ZNodeReply reply = await requests.SendAsync(context, new ZNodeCaller(session.Session, []), new GetEphemeralsOperation("/"));
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => WriteSession(writer, session, reply.Names ?? []));
+        return new SessionState(session.Session.ToString(), session.TimeoutMs, ZNodeModels.NamesOf(reply));
     }
 
-    public async Task HeartbeatAsync(HttpContext context)
+    public async Task<SessionState> HeartbeatAsync(HttpContext context)
     {
         SessionGrant session = await ResumeAsync(context);
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => WriteSession(writer, session, ephemerals: null));
+        return new SessionState(session.Session.ToString(), session.TimeoutMs, null);
     }
 
     public async Task CloseAsync(HttpContext context)
@@ -53,16 +52,4 @@ internal sealed class SessionResource(ZNodeRequests requests, ClusterIdentity cl
 
     private Task<SessionGrant> ResumeAsync(HttpContext context) =>
         requests.ResumeSessionAsync(context, RequestParameters.Route(context, "session"));
-
-    private static void WriteSession(Utf8JsonWriter writer, SessionGrant session, IReadOnlyList<string>? ephemerals)
-    {
-        writer.WriteStartObject();
-        writer.WriteString("id", session.Session.ToString());
-        writer.WriteNumber("timeout_ms", session.TimeoutMs);
-        if (ephemerals is not null)
-        {
-            ZNodeJson.WriteNames(writer, "ephemerals", ephemerals);
-        }
-        writer.WriteEndObject();
-    }
 }

@@ -1,5 +1,6 @@
 using System.Text.Json;
 using Microsoft.Extensions.Options;
+using StreamCoord.Api.Models;
 using StreamCoord.Client;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Security;
@@ -17,41 +18,47 @@ internal sealed class TransactionResource(
     IOptions<HttpGatewayOptions> options
 )
 {
-    public async Task PostAsync(HttpContext context)
+    public async Task<TransactionResult> PostAsync(HttpContext context)
     {
-        JsonBody.RequireJson(context.Request);
-        using JsonDocument document = await JsonDocument.ParseAsync(context.Request.Body, default, context.RequestAborted);
-        TransactionBody body = TransactionBody.Read(
-            document.RootElement,
-            options.Value.ProduceBatchEntriesMax,
-            znodes,
-            time.GetUtcNow().ToUnixTimeMilliseconds()
-        );
+        TransactionBody body = await JsonBody.ReadAsync<TransactionBody>(context, znodes.MultiOperationsMax);
+        if (body.Records.Count > options.Value.ProduceBatchEntriesMax)
+        {
+            RequestException.Throw(
+                GatewayErrors.Unprocessable(
+                    $"The transaction has {body.Records.Count} records: the limit is {options.Value.ProduceBatchEntriesMax} "
+                        + $"({HttpGatewayOptions.Section}:{nameof(HttpGatewayOptions.ProduceBatchEntriesMax)})."
+                )
+            );
+        }
+        long nowMs = time.GetUtcNow().ToUnixTimeMilliseconds();
+        (string, ProduceRecord)[] records = [.. body.Records.Select(record => (record.Topic, ProduceRecordParser.Parse(record, nowMs)))];
+        var changes = new MultiOperation(MultiBody.OperationsOf(body.Ops, znodes));
         foreach (string topic in body.Records.Select(record => record.Topic).Distinct())
         {
-            context.RequireTopic(AclOperation.Write, RequestParameters.RequireWritable(topic));
+            context.RequireTopic(AclOperation.Write, RequestParameters.RequireWritable(RequestParameters.RequireValid(topic)));
             await TopicLookup.DescribeOrCreateAsync(grains, context, topic);
         }
-        var changes = new MultiOperation(body.Operations);
         ZNodeCaller caller = requests.WithUser(context, await requests.CallerAsync(context), changes);
         (ZNodeReply reply, List<Delivery> deliveries) = await producers.RunAsync(
-            producer => CommitAsync(producer, body, caller),
+            producer => CommitAsync(producer, records, changes, caller),
             context.RequestAborted
         );
         await requests.RequireLoginAsync(context, caller, changes, reply);
         ZNodeRequests.Note(context, reply);
-        DeliveryReport[] reports = new DeliveryReport[deliveries.Count];
-        for (int i = 0; i < reports.Length; i++)
+        List<TransactionOffset> offsets = [];
+        foreach (Delivery delivery in deliveries)
         {
-            reports[i] = await deliveries[i].WaitAsync(context.RequestAborted);
+            DeliveryReport report = await delivery.WaitAsync(context.RequestAborted);
+            offsets.Add(new(report.Partition.Topic, report.Partition.Partition, report.Offset.Value));
         }
-        await JsonReply.WriteAsync(context, StatusCodes.Status200OK, writer => Write(writer, body, reports, reply.Results ?? []));
+        return new TransactionResult(offsets, MultiBody.ResultsOf(body.Ops, reply));
     }
 
     // A started transaction runs to completion even if the client disconnects.
     private async Task<(ZNodeReply Reply, List<Delivery> Deliveries)> CommitAsync(
         Producer producer,
-        TransactionBody body,
+        (string, ProduceRecord)[] records,
+        MultiOperation changes,
         ZNodeCaller caller
     )
     {
@@ -59,7 +66,7 @@ internal sealed class TransactionResource(
         {
             await using ProducerTransaction transaction = await producer.BeginTransactionAsync(CancellationToken.None);
             List<Delivery> deliveries = [];
-            foreach ((string topic, ProduceRecord record) in body.Records)
+            foreach ((string topic, ProduceRecord record) in records)
             {
                 var outgoing = OutgoingRecord.Of(record.Key, record.Value) with
                 {
@@ -70,7 +77,7 @@ internal sealed class TransactionResource(
                 deliveries.Add(await producer.SendAsync(topic, outgoing, CancellationToken.None));
             }
             return (
-                await transaction.CommitAsync(multi => requests.AskAsync(caller, multi), body.Operations, CancellationToken.None),
+                await transaction.CommitAsync(multi => requests.AskAsync(caller, multi), changes.Operations, CancellationToken.None),
                 deliveries
             );
         }
@@ -78,22 +85,5 @@ internal sealed class TransactionResource(
         {
             throw new RequestException(GatewayErrors.Of(refusal.Code, refusal.Message));
         }
-    }
-
-    private static void Write(Utf8JsonWriter writer, TransactionBody body, DeliveryReport[] reports, IReadOnlyList<ZNodeReply> results)
-    {
-        writer.WriteStartObject();
-        writer.WriteStartArray("records");
-        foreach (DeliveryReport report in reports)
-        {
-            writer.WriteStartObject();
-            writer.WriteString("topic", report.Partition.Topic);
-            writer.WriteNumber("partition_id", report.Partition.Partition);
-            writer.WriteNumber("offset", report.Offset.Value);
-            writer.WriteEndObject();
-        }
-        writer.WriteEndArray();
-        ZNodeJson.WriteResults(writer, body.Operations, results);
-        writer.WriteEndObject();
     }
 }

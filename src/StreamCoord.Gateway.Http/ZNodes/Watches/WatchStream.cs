@@ -1,6 +1,7 @@
 using System.IO.Pipelines;
 using System.Text;
 using System.Text.Json;
+using StreamCoord.Api;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Http.ZNodes;
@@ -88,11 +89,7 @@ internal sealed class WatchStream(WatchFeed feed, WatchEventSequence sequence, Z
             return;
         }
         _events.Bytes.Write(Encoding.UTF8.GetBytes($"id: {position}\nevent: {WordOf(watchEvent.Type)}\n"));
-        Utf8JsonWriter json = _events.BeginData();
-        json.WriteStartObject();
-        json.WriteString("path", watchEvent.Path);
-        json.WriteString("zxid", watchEvent.Zxid.ToString());
-        json.WriteEndObject();
+        JsonSerializer.Serialize(_events.BeginData(), new(watchEvent.Path, watchEvent.Zxid.ToString()), ApiJson.Default.WatchedChange);
         _events.EndData();
     }
 

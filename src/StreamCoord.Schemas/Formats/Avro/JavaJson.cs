@@ -5,11 +5,14 @@ using System.Text.Json;
 namespace StreamCoord.Schemas.Formats.Avro;
 
 /// <summary>Writes compact JSON with Java's escapes and number format, which <see cref="Utf8JsonWriter"/> cannot produce.</summary>
-internal sealed class JavaJson(bool sortsKeys, int depthMax)
+internal sealed class JavaJson(bool sortsKeys, int depthMax, int lengthMax = 16 * 1024 * 1024)
 {
-    private const int LengthMax = 16 * 1024 * 1024;
+    private const int DoubleDigitsMax = 17;
 
     private readonly StringBuilder _text = new(256);
+
+    /// <summary>Whether a number that a double cannot hold stays as it is written, where Java would round it.</summary>
+    public bool KeepsLongNumbers { get; init; }
 
     /// <summary>Formats a finite number like Java's <c>Double.toString</c>.</summary>
     public static string FormatDouble(double value)
@@ -36,9 +39,9 @@ internal sealed class JavaJson(bool sortsKeys, int depthMax)
     /// <summary>Starts a value with the given text, after a comma if one is needed.</summary>
     public void Start(string token)
     {
-        if (_text.Length > LengthMax)
+        if (_text.Length > lengthMax)
         {
-            throw new SchemaException($"The Avro schema has more than {LengthMax} characters when written out. Make it smaller.");
+            throw new SchemaException($"The Avro schema has more than {lengthMax} characters when written out. Make it smaller.");
         }
 
         if (_text.Length > 0 && _text[^1] is not ('{' or '[' or ':'))
@@ -140,7 +143,7 @@ internal sealed class JavaJson(bool sortsKeys, int depthMax)
         }
     }
 
-    private static string FormatNumber(string text)
+    private string FormatNumber(string text)
     {
         if (!text.AsSpan().ContainsAny('.', 'e', 'E'))
         {
@@ -148,6 +151,12 @@ internal sealed class JavaJson(bool sortsKeys, int depthMax)
         }
 
         double number = double.Parse(text, CultureInfo.InvariantCulture);
+        if (KeepsLongNumbers)
+        {
+            int digits = text.Split('e', 'E')[0].Replace(".", "", StringComparison.Ordinal).Trim('-', '0').Length;
+            return digits > DoubleDigitsMax || (digits > 0 && !double.IsNormal(number)) ? text : FormatDouble(number);
+        }
+
         return double.IsFinite(number) ? FormatDouble(number) : throw new SchemaException($"The number {text} is too large for a double.");
     }
 }

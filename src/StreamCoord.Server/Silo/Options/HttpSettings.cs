@@ -30,6 +30,7 @@ internal static class HttpSettings
             new HttpGatewayOptions
             {
                 AllowedHosts = hosts ?? (IPAddress.IsLoopback(address) ? $"localhost;127.0.0.1;[::1];{address}" : null),
+                AllowedOrigins = settings.Text("Http:AllowedOrigins", accepted: "origins, separated by semicolons"),
             }
         );
     }

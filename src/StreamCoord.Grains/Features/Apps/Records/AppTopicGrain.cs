@@ -17,14 +17,10 @@ internal sealed class AppTopicGrain(
     ITopicNames names,
     IBrokerSettings settings,
     Failover failover,
-    TimeProvider time,
     ClientLimits? limits = null
 ) : AppGrain(limits), ITopic
 {
-    /// <summary>How long <c>max.message.bytes</c> may be out of date. It only sizes batches, and the leader has the last word.</summary>
-    private static readonly TimeSpan KnownAgeMax = TimeSpan.FromSeconds(10);
-
-    private (AppendTarget Topic, long ReadAt)? _known;
+    private (TopicDescription Topic, AppendTarget Target)? _known;
 
     private string Name => field ??= this.GetPrimaryKeyString();
 
@@ -78,23 +74,23 @@ internal sealed class AppTopicGrain(
         async Task<T> LookUpAndAppendAsync() => await append(await LookUpAsync(cancelled));
     }
 
-    // Every live silo has read a topic's deletion or growth before that is acknowledged.
-    private AppendTarget? FindKnown() =>
-        _known is var (topic, readAt)
-        && names.FindId(Name) == topic.TopicId
-        && !names.Contains(new(Name, topic.PartitionCount))
-        && time.GetElapsedTime(readAt) < KnownAgeMax
-            ? topic
-            : null;
+    // Its max.message.bytes may be out of date. That only sizes batches, and the leader has the last word.
+    private AppendTarget? FindKnown() => heard.FindRecent(Name) is { } topic ? TargetOf(topic) : null;
+
+    private AppendTarget TargetOf(TopicDescription topic)
+    {
+        if (!ReferenceEquals(_known?.Topic, topic))
+        {
+            long batchBytesMax = TopicConfigs.Number(settings.Current.Complete(topic.Configs), TopicConfigs.MaxMessageBytes);
+            _known = (topic, new AppendTarget(Name, topic.TopicId, topic.Partitions.Count, (int)batchBytesMax));
+        }
+        return _known!.Value.Target;
+    }
 
     private async Task<AppendTarget> LookUpAsync(CancellationToken cancelled)
     {
         bool mayCreate = OutsideCall.Current?.Creation() is null or ErrorCode.None;
-        TopicDescription found = Require(await AskAsync(mayCreate ? Owner.DescribeOrCreate : Owner.Describe, cancelled));
-        long batchBytesMax = TopicConfigs.Number(settings.Current.Complete(found.Configs), TopicConfigs.MaxMessageBytes);
-        var topic = new AppendTarget(Name, found.TopicId, found.Partitions.Count, (int)batchBytesMax);
-        _known = (topic, time.GetTimestamp());
-        return topic;
+        return TargetOf(Require(await AskAsync(mayCreate ? Owner.DescribeOrCreate : Owner.Describe, cancelled)));
     }
 
     private Task<TopicReply> AskAsync(Func<Task<TopicReply>> describe, CancellationToken cancelled) =>

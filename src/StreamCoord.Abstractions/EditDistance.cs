@@ -1,4 +1,4 @@
-namespace StreamCoord.Silo.Options;
+namespace StreamCoord;
 
 /// <summary>Computes the Levenshtein distance.</summary>
 internal static class EditDistance
