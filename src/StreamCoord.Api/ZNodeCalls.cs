@@ -1,5 +1,3 @@
-using System.Text.Json.Nodes;
-
 namespace StreamCoord.Api;
 
 /// <summary>The work on znodes that takes several requests.</summary>

@@ -1,3 +1,4 @@
+using System.ComponentModel;
 using StreamCoord.Client;
 using StreamCoord.ZNodes;
 
@@ -26,10 +27,9 @@ public interface IZNodeTree : IGrainWithIntegerKey
     [Alias("OpenSession"), SentOnce]
     Task<SessionTicket> OpenSession(TimeSpan timeout, CancellationToken cancellationToken = default);
 
-    /// <summary>Starts the session's timeout again. Call it about three times per timeout.</summary>
-    /// <exception cref="ZNodeException"><see cref="ZNodeError.SessionExpired"/> if it has ended.</exception>
-    [Alias("RenewSession")]
-    Task RenewSession(SessionTicket session, CancellationToken cancellationToken = default);
+    /// <summary>One attempt of <see cref="StreamCoordGrains.RenewSession"/>. Call that instead.</summary>
+    [Alias("RenewOnce"), AnyGateway, EditorBrowsable(EditorBrowsableState.Never)]
+    Task RenewOnce(SessionTicket session, CancellationToken cancellationToken = default);
 
     /// <summary>Ends a session and deletes its ephemeral znodes. Does nothing if it has ended.</summary>
     [Alias("CloseSession")]

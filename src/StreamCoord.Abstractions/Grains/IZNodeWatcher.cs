@@ -8,8 +8,8 @@ namespace StreamCoord.Grains;
 public interface IZNodeWatcher : IGrainObserver
 {
     /// <summary>
-    /// Gets each change of one watch, in order and one at a time. If it throws, it gets the same change again. After a silo's failure, or
-    /// after falling far behind, it can get earlier changes again.
+    /// Gets each change of one watch, in order and one at a time. If it throws or takes longer than Orleans' response timeout, it gets
+    /// the same change again. After a silo's failure, it can get earlier changes again.
     /// </summary>
     [Alias("OnChange")]
     Task OnChange(ZNodeEvent change);

@@ -2,10 +2,10 @@ using System.Runtime.CompilerServices;
 
 namespace StreamCoord.Grains;
 
-/// <summary>A record to produce. Do not change its arrays or its list while a call has it.</summary>
+/// <summary>A record to produce. A call takes a copy, so its arrays can be reused at once.</summary>
 /// <param name="Key">Records with the same key go to the same partition, and so keep their order. May be null.</param>
 /// <param name="Value">The content. May be null.</param>
-[GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("StreamCoord.TopicRecord")]
+[GenerateSerializer, SuppressReferenceTracking, Alias("StreamCoord.TopicRecord")]
 public sealed record TopicRecord([property: Id(0)] byte[]? Key, [property: Id(1)] byte[]? Value)
 {
     /// <summary>Creates a record of UTF-8 text.</summary>
@@ -27,7 +27,7 @@ public sealed record TopicRecord([property: Id(0)] byte[]? Key, [property: Id(1)
 }
 
 /// <summary>A named value beside a record's content.</summary>
-[GenerateSerializer, Immutable, SuppressReferenceTracking, Alias("StreamCoord.TopicHeader")]
+[GenerateSerializer, SuppressReferenceTracking, Alias("StreamCoord.TopicHeader")]
 public sealed record TopicHeader([property: Id(0)] string Name, [property: Id(1)] byte[]? Value)
 {
     /// <summary>Creates a header of UTF-8 text.</summary>

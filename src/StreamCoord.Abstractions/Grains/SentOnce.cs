@@ -63,7 +63,7 @@ internal sealed class SendCount
                 ? true
                 : throw new OrleansException(
                     "This call was sent before, and may have been executed. It is not sent again, because it could act twice. "
-                        + "Check its effect, and then make a new call."
+                        + "Check its effect, and then make a new call. One that exceeds Orleans' limit of 100 MB always fails like this."
                 );
         set => _count = value ? int.MinValue : 0;
     }

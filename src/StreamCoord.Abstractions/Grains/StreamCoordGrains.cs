@@ -42,6 +42,26 @@ public static class StreamCoordGrains
         CancellationToken cancellationToken = default
     ) => znode.Set(NullableText.Encode(text), version, cancellationToken);
 
+    /// <summary>Starts a session's timeout again. Call it about three times per timeout.</summary>
+    /// <exception cref="ZNodeException"><see cref="ZNodeError.SessionExpired"/> if it has ended.</exception>
+    public static Task RenewSession(this IZNodeTree tree, SessionTicket session, CancellationToken cancellationToken = default)
+    {
+        // Orleans waits longer for a failed gateway than a session lasts. So a slow attempt is followed by another, with more patience.
+        int attempts = 0;
+        var retry = new Retry(TimeProvider.System, session?.Timeout ?? TimeSpan.Zero, PauseMs: 20, PauseMsMax: 200);
+        return retry.IdempotentAsync(
+            () => AttemptAsync().WaitOrAbandonAsync(TimeSpan.FromSeconds(1 + (attempts++ / 2)), TimeProvider.System, cancellationToken),
+            mayPass: failure => failure.IsUnavailable() || failure is IOException,
+            stop: cancellationToken
+        );
+
+        async Task<bool> AttemptAsync()
+        {
+            await tree.RenewOnce(session!, cancellationToken);
+            return true;
+        }
+    }
+
     /// <summary>Yields the committed records from an offset, and then waits for new ones. It continues through every outage.</summary>
     /// <param name="partition">The partition.</param>
     /// <param name="offset">The first offset wanted. If retention has deleted it, the oldest record comes first.</param>

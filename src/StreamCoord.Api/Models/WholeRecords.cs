@@ -1,5 +1,3 @@
-using System.Text.Json.Serialization;
-
 namespace StreamCoord.Api.Models;
 
 /// <summary>A record as it is stored. A key or value that is not UTF-8 is given in base64 instead.</summary>
@@ -23,11 +21,7 @@ public sealed record WholeRecord(
 );
 
 /// <summary>A record header. A response has the value in base64, and also as text if it is UTF-8.</summary>
-public sealed record HeaderData(
-    string Name,
-    string? Value = null,
-    [property: JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)] byte[]? ValueBase64 = null
-);
+public sealed record HeaderData(string Name, string? Value = null, ReadOnlyMemory<byte>? ValueBase64 = null);
 
 /// <summary>A key or value as the standard JSON of its schema.</summary>
 public sealed record DecodedPart(string Type, string Subject, int Version, int Id, string Json);

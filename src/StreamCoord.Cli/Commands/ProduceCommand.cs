@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.CommandLine.Parsing;
 using System.Text;
-using System.Text.Json.Nodes;
 using Spectre.Console;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;

@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
@@ -70,7 +69,7 @@ internal sealed class RecordDraft
     {
         if (_original?.Headers.FirstOrDefault(header => LineOf(header) == line) is (var name, var value))
         {
-            return new(name, ValueBase64: value is null ? null : BytesText.Raw(value));
+            return value is null ? new(name) : new(name, ValueBase64: BytesText.Raw(value));
         }
         ConfigBody typed = Format.ParsePairs(line)[0];
         return new(typed.Name!, typed.Value);

@@ -1,6 +1,5 @@
 using System.Diagnostics.CodeAnalysis;
 using System.Security.Claims;
-using System.Text.Json.Nodes;
 using Microsoft.AspNetCore.Components.Authorization;
 using StreamCoord.Api;
 using StreamCoord.WebConsole.Hosting;

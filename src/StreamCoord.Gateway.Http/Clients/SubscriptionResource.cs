@@ -1,6 +1,5 @@
 using System.Globalization;
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.ClientMetrics;
 using StreamCoord.Topics;

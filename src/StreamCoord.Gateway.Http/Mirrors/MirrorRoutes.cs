@@ -1,6 +1,5 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Mirrors;
 using StreamCoord.Security;

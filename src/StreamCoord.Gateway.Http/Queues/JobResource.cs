@@ -1,4 +1,3 @@
-using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Groups;

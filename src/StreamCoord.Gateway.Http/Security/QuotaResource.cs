@@ -1,5 +1,4 @@
 using System.Net;
-using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Security;
 

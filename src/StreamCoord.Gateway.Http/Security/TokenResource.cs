@@ -1,5 +1,4 @@
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Security;
 

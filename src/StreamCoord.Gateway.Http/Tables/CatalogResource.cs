@@ -1,5 +1,4 @@
 using System.Text.Json;
-using System.Text.Json.Nodes;
 using StreamCoord.Api.Models;
 using StreamCoord.Security;
 using StreamCoord.Tables;
@@ -27,7 +26,7 @@ internal sealed class CatalogResource(LoginTickets tickets, UserDirectory users,
         "GET /v1/{prefix}/namespaces/{namespace}/tables/{table}/credentials",
     ];
 
-    public static Task<CatalogConfig> GetConfigAsync(HttpContext context) => Task.FromResult(new CatalogConfig(None, None, Endpoints));
+    public static Task<CatalogConfig> GetConfigAsync(HttpContext _) => Task.FromResult(new CatalogConfig(None, None, Endpoints));
 
     public static Task<CatalogNamespaces> ListNamespacesAsync(HttpContext context) =>
         Task.FromResult(

@@ -3,7 +3,6 @@ using System.Text.Json;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Gateway.Http.Schemas;
-using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.V2;
 

@@ -15,6 +15,26 @@ public sealed class RecordCallTests(OutsideFixture outside)
     private IPartition First => outside.Grains.GetPartition(_name, 0);
 
     [Fact]
+    public async Task ACall_TakesACopy_SoThatABufferCanBeReused()
+    {
+        await Topic.Create(1);
+        byte[] buffer = [0];
+        List<Task> calls = [];
+
+        for (; buffer[0] < 50; buffer[0]++)
+        {
+            TopicRecord record = new(buffer, buffer) { Headers = [new("h", buffer)] };
+            calls.AddRange(Topic.Produce(record), Topic.ProduceAll([record]));
+        }
+        await Task.WhenAll(calls);
+
+        IEnumerable<byte> stored = (await First.Consume(0)).Records.SelectMany(each =>
+            each.Key!.Concat(each.Value!).Concat(each.Headers[0].Value!)
+        );
+        Assert.Equal(Enumerable.Repeat(6, 50), stored.CountBy(each => each).Select(count => count.Value));
+    }
+
+    [Fact]
     public async Task ARecord_ComesBackWhole_AndNullIsNotEmpty()
     {
         await Topic.Create(1, new Dictionary<string, string> { ["retention.ms"] = "-1" });

@@ -14,6 +14,33 @@ public sealed class ZNodeCallTests(OutsideFixture outside)
     private IZNodeTree Tree => outside.Grains.GetZNodeTree();
 
     [Fact]
+    public async Task AMultiThatOverflowsAWatchsQueue_RepeatsNoEvent()
+    {
+        var watcher = new Watcher(outside.Grains);
+        await At("").Create();
+        await At("").Watch(watcher.Reference, isRecursive: true);
+        await At("/first").Create();
+        await watcher.NextAsync();
+        string[] paths = [.. Enumerable.Range(0, 2_500).Select(i => $"{_root}/{i}")];
+
+        await Tree.Multi([.. paths.Select(path => new CreateOperation(path, null, AclEntry.Open))]);
+        await At("/last").Create();
+
+        Assert.Equal(paths.Append($"{_root}/last").Select(path => $"Created {path}"), await watcher.TakeAsync(paths.Length + 1));
+        await At("").Unwatch(watcher.Reference);
+    }
+
+    [Fact]
+    public async Task ARenewal_DoesNotWaitForACallThatHangs()
+    {
+        var tree = new HangingTree();
+
+        await tree.RenewSession(new SessionTicket(1, [], TimeSpan.FromMinutes(1)));
+
+        Assert.Equal(2, tree.Calls);
+    }
+
+    [Fact]
     public async Task AZNode_IsCreatedWithItsParents_AndChangesOnlyAtItsVersion()
     {
         IZNode color = At("/shop/color");
@@ -172,4 +199,22 @@ public sealed class ZNodeCallTests(OutsideFixture outside)
     }
 
     private IZNode At(string below) => outside.Grains.GetGrain<IZNode>(_root + below);
+
+    private sealed class HangingTree : IZNodeTree
+    {
+        public int Calls { get; private set; }
+
+        public Task RenewOnce(SessionTicket session, CancellationToken cancellationToken) =>
+            ++Calls == 1 ? new TaskCompletionSource().Task : Task.CompletedTask;
+
+        public Task<IReadOnlyList<ZNodeReply>> Multi(
+            IReadOnlyList<WriteOperation> operations,
+            SessionTicket? session,
+            CancellationToken cancellationToken
+        ) => throw new NotSupportedException();
+
+        public Task<SessionTicket> OpenSession(TimeSpan timeout, CancellationToken cancellationToken) => throw new NotSupportedException();
+
+        public Task CloseSession(SessionTicket session, CancellationToken cancellationToken) => throw new NotSupportedException();
+    }
 }

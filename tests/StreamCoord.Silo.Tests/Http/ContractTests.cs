@@ -56,8 +56,7 @@ public sealed partial class ContractTests(ApiSilo api) : IClassFixture<ApiSilo>,
             }
         }
 
-        // This silo has no OpenID provider, which the route checks first.
-        Assert.All(accepted, call => Assert.StartsWith("POST /v1/login/provider", call, StringComparison.Ordinal));
+        Assert.Empty(accepted);
         Assert.Equal(before, await DescribeAsync());
 
         async Task RequireRefusalAsync(string call, string? body, string kind)
@@ -150,7 +149,7 @@ public sealed partial class ContractTests(ApiSilo api) : IClassFixture<ApiSilo>,
                     "cluster" => _cluster,
                     "partition" or "offset" => "0",
                     "broker" => "1",
-                    "config" => "retention.ms",
+                    "config" => text.Contains("{topic}", StringComparison.Ordinal) ? "retention.ms" : "log.retention.ms",
                     "command" => "ruok",
                     "namespace" => "default",
                     _ => _name,

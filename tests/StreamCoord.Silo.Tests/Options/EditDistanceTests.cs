@@ -1,5 +1,4 @@
 using CsCheck;
-using StreamCoord.Silo.Options;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Options;

@@ -81,9 +81,10 @@ public sealed partial class GrainsPageTests
         await grains.GetGrain<IZNode>("/shop/color").Create("blue");
         await Poll.UntilAsync(async () => await grains.GetGrain<IWindowGrain>("front").GetColor() == "blue");
         await grains.GetGrain<IWorkerGrain>("ada").Join();
-        Assert.Equal(["ada"], await grains.GetGrain<IZNode>("/workers").GetChildren());
-        ZNodeException passed = await Assert.ThrowsAsync<ZNodeException>(grains.GetGrain<IWorkerGrain>("ada").Join);
-        Assert.Equal(ZNodeError.NodeExists, passed.Error);
+        await grains.GetGrain<IWorkerGrain>("ada").Join();
+        Assert.Equal(["ada-0000000000", "ada-0000000001"], await grains.GetGrain<IZNode>("/workers").GetChildren());
+        ZNodeException passed = await Assert.ThrowsAsync<ZNodeException>(grains.GetGrain<IWorkerGrain>("a//b").Join);
+        Assert.Equal(ZNodeError.BadArguments, passed.Error);
     }
 
     private static async Task ProduceAsync(IClusterClient grains)
@@ -226,15 +227,29 @@ public interface IWorkerGrain : IGrainWithStringKey
 
 public sealed class WorkerGrain : Grain, IWorkerGrain
 {
+    private IGrainTimer? _renewal;
+
     public async Task Join()
     {
-        IZNodeTree tree = GrainFactory.GetZNodeTree();
-        SessionTicket session = await tree.OpenSession(TimeSpan.FromSeconds(15));
-        var own = GrainFactory.GetGrain<IZNode>($"/workers/{this.GetPrimaryKeyString()}");
-        await own.Create("ready", CreateMode.Ephemeral, session);
+        SessionTicket session = await GrainFactory.GetZNodeTree().OpenSession(TimeSpan.FromSeconds(15));
+        var own = GrainFactory.GetGrain<IZNode>($"/workers/{this.GetPrimaryKeyString()}-");
+        await own.Create("ready", CreateMode.EphemeralSequential, session);
 
         TimeSpan period = session.Timeout / 3;
         var timer = new GrainTimerCreationOptions(period, period) { Interleave = true, KeepAlive = true };
-        this.RegisterGrainTimer(stop => tree.RenewSession(session, stop), timer);
+        _renewal?.Dispose();
+        _renewal = this.RegisterGrainTimer(stop => RenewAsync(session, stop), timer);
+    }
+
+    private async Task RenewAsync(SessionTicket session, CancellationToken stop)
+    {
+        try
+        {
+            await GrainFactory.GetZNodeTree().RenewSession(session, stop);
+        }
+        catch (ZNodeException refusal) when (refusal.Error == ZNodeError.SessionExpired)
+        {
+            await Join();
+        }
     }
 }

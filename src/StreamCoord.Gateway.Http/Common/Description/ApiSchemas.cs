@@ -65,7 +65,7 @@ internal sealed class ApiSchemas(OpenApiDocument document)
             _ => throw new InvalidOperationException($"A model has a member of the type {type}, which has no schema. Add one."),
         };
 
-    private static IOpenApiSchema OrNull(IOpenApiSchema schema)
+    private static OpenApiSchema OrNull(IOpenApiSchema schema)
     {
         if (schema is not OpenApiSchema inline)
         {

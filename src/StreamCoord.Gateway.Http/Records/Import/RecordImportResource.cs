@@ -1,6 +1,5 @@
 using System.IO.Pipelines;
 using System.Text;
-using System.Text.Json;
 using Microsoft.Extensions.Options;
 using StreamCoord.Api.Models;
 using StreamCoord.Memory;

@@ -1,4 +1,3 @@
-using System.Text.Json;
 using Microsoft.Extensions.Options;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Schemas;

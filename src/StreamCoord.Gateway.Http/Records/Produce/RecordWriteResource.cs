@@ -100,7 +100,10 @@ internal sealed class RecordWriteResource(
                 :
                 [
                     .. record.Headers.Select(each =>
-                        ProduceRecordParser.HeaderOf(each.Name, BytesOf(each.Value, each.ValueBase64, "value", $"The header '{each.Name}'"))
+                        ProduceRecordParser.HeaderOf(
+                            each.Name,
+                            BytesOf(each.Value, each.ValueBase64?.ToArray(), "value", $"The header '{each.Name}'")
+                        )
                     ),
                 ],
             null,

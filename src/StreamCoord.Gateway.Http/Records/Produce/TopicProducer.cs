@@ -1,5 +1,4 @@
 using System.Globalization;
-using System.Text.Json;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Schemas;
 using StreamCoord.Records;

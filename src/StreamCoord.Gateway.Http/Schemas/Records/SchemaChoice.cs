@@ -1,4 +1,3 @@
-using System.Text.Json;
 using StreamCoord.Api.Models;
 using StreamCoord.Schemas.Formats;
 using StreamCoord.Schemas.Payloads;

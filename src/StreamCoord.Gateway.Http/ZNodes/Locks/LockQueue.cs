@@ -1,5 +1,3 @@
-using StreamCoord.ZNodes;
-
 namespace StreamCoord.Gateway.Http.ZNodes;
 
 /// <summary>A session's place among the children of a lock. Their names are those of kazoo and the C# client. Pure.</summary>

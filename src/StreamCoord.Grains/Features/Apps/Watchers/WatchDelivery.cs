@@ -23,6 +23,9 @@ internal sealed class WatchDelivery(
 {
     private const int QueuedMax = 1_000;
 
+    // How often each event of the transaction after the position was delivered. Used only by RunAsync.
+    private readonly Dictionary<ZNodeEvent, int> _delivered = [];
+
     // Written only by RunAsync. Accessed with Volatile.
     private long _position = after;
     private volatile ICoordinationConnection? _connection;
@@ -45,6 +48,8 @@ internal sealed class WatchDelivery(
             await RepeatAsync(() => FollowAsync(stop), stop);
         }
     }
+
+    private static ZNodeEvent EventOf(WatchEvent change) => new((ZNodeEventKind)change.Type, change.Path, change.Zxid.Value);
 
     private async Task FollowAsync(CancellationToken stop)
     {
@@ -79,6 +84,8 @@ internal sealed class WatchDelivery(
     private async Task CatchUpAsync(Zxid armed, CancellationToken stop)
     {
         WatchKinds kinds = watch.IsRecursive ? WatchKinds.PersistentRecursive : WatchKinds.Data | WatchKinds.Children;
+        // The queue may have overflowed within a large transaction, whose history starts at its first event.
+        Dictionary<ZNodeEvent, int> known = new(_delivered);
         try
         {
             await foreach (WatchEvent change in tree.ReadHistoryAsync(caller, watch.Path, kinds, new Zxid(Position), stop))
@@ -86,6 +93,11 @@ internal sealed class WatchDelivery(
                 if (change.Zxid > armed)
                 {
                     break;
+                }
+                if (known.GetValueOrDefault(EventOf(change)) > 0)
+                {
+                    known[EventOf(change)]--;
+                    continue;
                 }
                 await DeliverAsync(change, stop);
             }
@@ -101,12 +113,18 @@ internal sealed class WatchDelivery(
     {
         // The transaction may have further events.
         Advance(change.Zxid.Value - 1);
-        await RepeatAsync(() => deliver(new((ZNodeEventKind)change.Type, change.Path, change.Zxid.Value)), stop);
+        ZNodeEvent next = EventOf(change);
+        await RepeatAsync(() => deliver(next), stop);
+        _delivered[next] = _delivered.GetValueOrDefault(next) + 1;
     }
 
     private long Advance(long zxid)
     {
-        Volatile.Write(ref _position, Math.Max(_position, zxid));
+        if (zxid > _position)
+        {
+            _delivered.Clear();
+            Volatile.Write(ref _position, zxid);
+        }
         return _position;
     }
 

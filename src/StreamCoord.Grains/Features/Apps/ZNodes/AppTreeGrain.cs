@@ -37,7 +37,7 @@ internal sealed class AppTreeGrain(AppZNodes znodes, ClusterIdentity identity, C
             cancellationToken
         );
 
-    public Task RenewSession(SessionTicket session, CancellationToken cancellationToken) =>
+    public Task RenewOnce(SessionTicket session, CancellationToken cancellationToken) =>
         RunAsync(() => EnterAsync(session, cancellationToken), cancellationToken);
 
     public async Task CloseSession(SessionTicket session, CancellationToken cancellationToken)
