@@ -73,6 +73,7 @@ public sealed class ReferenceTableTests
         ["Accounts"] = ["SampleHosting", "StreamCoord.EventSourcing"],
         ["ConfigPush"] = ["SampleHosting"],
         ["FencedLock"] = ["SampleHosting"],
+        ["GrainCalls"] = ["SampleHosting"],
         ["MailQueue"] = ["SampleHosting"],
         ["LeaderAndWorkers"] = ["SampleHosting"],
         ["LogPipeline"] = ["SampleHosting", "StreamCoord.Processing"],

@@ -43,7 +43,7 @@ public sealed partial class SourceTextTests
     [Fact]
     public void CallsAreRepeatedUntilADeadline_InOnePlace() =>
         Assert.Equal(
-            ["BatchSender", "ClusterConnection", "KeyWriteResource", "QuorumAdministration", "Retry"],
+            ["BatchSender", "ClusterLink", "KeyWriteResource", "QuorumAdministration", "Retry"],
             FindFilesWith(RetryPause()).Intersect(FindFilesWith(Deadline()))
         );
 

@@ -20,6 +20,12 @@ internal sealed class GroupChangeResource(IGrainFactory grains)
                 GatewayErrors.InvalidRequest("'offsets' is empty. Specify at least one {topic, partition, offset}.")
             );
         }
+        if (offsets.CountBy(offset => offset.Partition).FirstOrDefault(each => each.Value > 1) is { Value: > 1 } twice)
+        {
+            throw new RequestException(
+                GatewayErrors.InvalidRequest($"'offsets' has partition {twice.Key} more than once. Specify one offset.")
+            );
+        }
         OffsetsReply reply = await GroupOf(context)
             .CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets) { IsReset = true });
         RequestException.ThrowIfFailed(reply.Error, reply.Message);

@@ -75,8 +75,13 @@ internal static class V2RecordParser
         {
             return ProxyJson.BytesOf(data);
         }
-        return data.ValueKind == JsonValueKind.String && data.TryGetBytesFromBase64(out byte[]? bytes)
-            ? bytes
-            : throw new RequestException(V2Errors.Conversion($"'{member}' is not a base64 string."));
+        try
+        {
+            return data.GetBytesFromBase64();
+        }
+        catch (Exception unreadable) when (unreadable is FormatException or InvalidOperationException)
+        {
+            throw new RequestException(V2Errors.Conversion($"'{member}' is not a base64 string."));
+        }
     }
 }

@@ -35,6 +35,7 @@ internal static class V2Routes
 
     public static void MapV2Routes(this IEndpointRouteBuilder routes)
     {
+        routes.MapGroupConsumerRoutes();
         MapTopics(routes);
         MapConsumers(routes);
     }

@@ -37,8 +37,14 @@ internal static class ZNodeParameters
     /// <summary>Returns the version in If-Match. A missing header or <c>*</c> matches any version.</summary>
     public static int ExpectedVersion(HttpContext context)
     {
+        if (context.Request.Headers.IfNoneMatch.Count > 0)
+        {
+            RequestException.Throw(
+                ZNodeErrors.BadArguments("A znode does not take If-None-Match. To create one if it is absent, use POST.")
+            );
+        }
         string text = context.Request.Headers.IfMatch.ToString();
-        if (text.Length == 0 || text == "*")
+        if (context.Request.Headers.IfMatch.Count == 0 || text == "*")
         {
             return WriteOperation.AnyVersion;
         }
@@ -49,7 +55,9 @@ internal static class ZNodeParameters
         )
         {
             RequestException.Throw(
-                ZNodeErrors.BadArguments($"The header If-Match is {text}: expected one version, such as \"3\", or * for any.")
+                ZNodeErrors.BadArguments(
+                    $"The header If-Match is {(text.Length == 0 ? "empty" : text)}: expected one version, such as \"3\", or * for any."
+                )
             );
         }
         return version;

@@ -59,6 +59,10 @@ internal sealed class ZNodeResource(ZNodeRequests requests, ZNodeWatchResource w
         {
             RequireAbsent(context, "acl", "view=acl");
         }
+        else if (context.Request.ContentLength > 0)
+        {
+            RequestException.Throw(ZNodeErrors.BadArguments("view=acl takes no body. Set the data in a request of its own."));
+        }
         string path = requests.Path(context);
         int version = ZNodeParameters.ExpectedVersion(context);
         ZNodeCaller caller = await requests.CallerAsync(context);

@@ -262,7 +262,14 @@ internal static class ZNodeRoutes
                 new ApiAnswer(StatusCodes.Status200OK, Json, "The session holds it. 409 if another does."),
             ]
         );
-        routes.Map("DELETE", Lock, locks.ReleaseAsync, "Locks", "Release a lock, if the session holds it", [.. Identity, Committed]);
+        routes.Map(
+            "DELETE",
+            Lock,
+            locks.ReleaseAsync,
+            "Locks",
+            "Release a lock, if the session holds it",
+            [new ApiParameter("fencing_token", ParameterKind.Number, "Required: the token of the hold to end."), .. Identity, Committed]
+        );
     }
 
     private static void MapSessionsAndLocks(IEndpointRouteBuilder routes)

@@ -99,8 +99,7 @@ public sealed partial class AppTests : IDisposable
 
     private async Task<SiloProcess> StartSecureAsync()
     {
-        var silo = SiloProcess.Launch(_directory.Combine("data"), "--secure");
-        await silo.WaitForOutputAsync("StreamCoord is ready");
+        SiloProcess silo = await SiloProcess.StartAsync(_directory.Combine("data"), "--secure");
         await RunAsync(
             "curl",
             "-fsS",

@@ -1,4 +1,5 @@
 using System.Text.Json;
+using Confluent.Kafka;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Http;
@@ -22,6 +23,30 @@ public sealed class ConsumerRouteTests(ApiSilo api) : IClassFixture<ApiSilo>
         Assert.Equal(["2"], (await PollAsync("a")).Values);
         await JoinAsync("a");
         Assert.Equal(["2"], (await PollAsync("a")).Values);
+    }
+
+    [Fact]
+    public async Task AName_BelongsToTheMemberThatJoinedLast()
+    {
+        await CreateAsync(partitions: 2, records: 2);
+        await JoinAsync("a");
+        await PollAsync("a");
+
+        var config = new ConsumerConfig
+        {
+            BootstrapServers = api.Silo.Kafka,
+            GroupId = _name,
+            GroupInstanceId = "a",
+            EnableAutoCommit = false,
+        };
+        using (IConsumer<Ignore, Ignore> other = new ConsumerBuilder<Ignore, Ignore>(config).Build())
+        {
+            other.Subscribe(_name);
+            await Poll.UntilAsync(async () => (await api.SendAsync($"POST {PathOf("a")}/poll?wait_ms=100")).Status == 404);
+        }
+
+        await JoinAsync("a");
+        Assert.Equal(2, (await PollAsync("a")).Values.Length);
     }
 
     [Fact]
@@ -50,6 +75,54 @@ public sealed class ConsumerRouteTests(ApiSilo api) : IClassFixture<ApiSilo>
         }
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task FromLatest_IsTheEndAtTheFirstJoin_AndSkipsNothingAfterIt(bool hasOtherMember)
+    {
+        await CreateAsync(partitions: 1, records: 3);
+        if (hasOtherMember)
+        {
+            await api.CallAsync($"POST /v1/topics/{_name}-other/records", """{"value":"other"}""");
+            await api.CallAsync($"PUT {PathOf("b")}", $$"""{"topics":["{{_name}}-other"]}""");
+            await PollAsync("b");
+        }
+        string cluster = (await api.CallAsync("GET /v3/clusters")).GetProperty("data")[0].GetProperty("cluster_id").ToString();
+        await JoinAsync("a", "latest");
+        await api.CallAsync($"POST /v1/topics/{_name}/records", """{"value":"new"}""");
+        Assert.Equal(["new"], (await PollAsync("a")).Values);
+
+        await api.CallAsync($"PATCH /v3/clusters/{cluster}/topics/{_name}", """{"partitions_count":2}""");
+        await api.CallAsync($"POST /v1/topics/{_name}/records", """{"value":"added","partition":1}""");
+        await JoinAsync("a", "latest");
+
+        Assert.Equal(["added", "new"], (await PollAsync("a")).Values.Order(StringComparer.Ordinal));
+    }
+
+    [Theory]
+    [InlineData("PUT /v1/groups/{0}/consumers/a", """{"topics":["misspelt"]}""", 404)]
+    [InlineData("PUT /v1/groups/%20/consumers/a", """{"topics":["{0}"]}""", 400)]
+    [InlineData("POST /v1/topics/{0}/records", """{"value":{"a":1}}""", 422)]
+    [InlineData("POST /v1/topics/{0}/records:batch", """{"records":[{"value":"a"},{"value":"b","timestamp":1799459373000000}]}""", 400)]
+    [InlineData("POST /consumers/{0}", """{"auto.commit.enable":"\ud800"}""", 422)]
+    [InlineData("POST /consumers/{0}", """{"fetch.min.bytes":"\ud800"}""", 422)]
+    public async Task UntidyInput_IsRefused_AndWritesNothing(string request, string body, int status)
+    {
+        await CreateAsync(partitions: 2, records: 2);
+
+        Reply reply = await api.SendAsync(
+            request.Replace("{0}", _name, StringComparison.Ordinal),
+            body.Replace("{0}", _name, StringComparison.Ordinal)
+        );
+
+        Assert.True(reply.Status == status, reply.Text);
+        JsonElement next = await api.CallAsync(
+            $"POST /v1/topics/{_name}/records:batch",
+            """{"records":[{"value":"a","partition":0},{"value":"b","partition":1}]}"""
+        );
+        Assert.All(next.GetProperty("records").EnumerateArray(), each => Assert.Equal(1, each.GetProperty("offset").GetInt32()));
+    }
+
     [Fact]
     public async Task AProducer_FollowsATopicThatGrows_OrAllowsLargerRecords()
     {
@@ -76,7 +149,8 @@ public sealed class ConsumerRouteTests(ApiSilo api) : IClassFixture<ApiSilo>
         await api.CallAsync($"POST /v1/topics/{_name}/records:batch", JsonSerializer.Serialize(batch));
     }
 
-    private Task<JsonElement> JoinAsync(string consumer) => api.CallAsync($"PUT {PathOf(consumer)}", $$"""{"topics":["{{_name}}"]}""");
+    private Task<JsonElement> JoinAsync(string consumer, string from = "earliest") =>
+        api.CallAsync($"PUT {PathOf(consumer)}", $$"""{"topics":["{{_name}}"],"from":"{{from}}"}""");
 
     private async Task<(string[] Values, string Receipt)> PollAsync(string consumer, string query = "")
     {

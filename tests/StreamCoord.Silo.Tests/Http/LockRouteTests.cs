@@ -28,7 +28,7 @@ public sealed class LockRouteTests(ApiSilo api) : IClassFixture<ApiSilo>
                 Assert.InRange(token, lastToken + 1, long.MaxValue);
                 Assert.Equal(token, lastToken = TokenOf(await AcquireAsync(session)));
                 Interlocked.Decrement(ref holders);
-                await api.CallAsync($"DELETE /v1/locks/{_path}?session={session.Id}", null, session.Password);
+                await ReleaseAsync(session, token);
             }
         }
     }
@@ -40,13 +40,36 @@ public sealed class LockRouteTests(ApiSilo api) : IClassFixture<ApiSilo>
         long first = TokenOf(await AcquireAsync(holder));
 
         Assert.Equal((409, 1), ((await AcquireAsync(waiter, waitMs: 20)).Status, await CountAsync()));
-        await api.CallAsync($"DELETE /v1/locks/{_path}?session={waiter.Id}", null, waiter.Password);
+        await ReleaseAsync(waiter, first);
         Task<Reply> waiting = AcquireAsync(waiter, waitMs: 30_000);
         await Poll.UntilAsync(async () => await CountAsync() == 2);
         await api.CallAsync($"DELETE /v1/sessions/{holder.Id}", null, holder.Password);
 
         Assert.InRange(TokenOf(await waiting), first + 1, long.MaxValue);
         Assert.Equal(410, (await AcquireAsync(holder)).Status);
+    }
+
+    [Fact]
+    public async Task ALateRelease_LeavesTheSessionsNextHold()
+    {
+        (Session holder, Session other) = (await OpenAsync(), await OpenAsync());
+        long first = TokenOf(await AcquireAsync(holder));
+        await ReleaseAsync(holder, first);
+        TokenOf(await AcquireAsync(holder));
+
+        await ReleaseAsync(holder, first);
+
+        Assert.Equal(400, (await api.SendAsync($"DELETE /v1/locks/{_path}?session={holder.Id}", null, holder.Password)).Status);
+        Assert.Equal(409, (await AcquireAsync(other)).Status);
+    }
+
+    [Fact]
+    public async Task ACallerThatCouldNotLeaveTheQueue_DoesNotEnterIt()
+    {
+        await api.CallAsync($"POST /v1/znodes/{_path.Split('/')[0]}");
+        await api.CallAsync($"POST /v1/znodes/{_path}?acl=world:anyone:crw");
+
+        Assert.Equal((403, 0), ((await AcquireAsync(await OpenAsync())).Status, await CountAsync()));
     }
 
     [Theory]
@@ -80,6 +103,9 @@ public sealed class LockRouteTests(ApiSilo api) : IClassFixture<ApiSilo>
 
     private Task<Reply> AcquireAsync(Session session, int waitMs = 0) =>
         api.SendAsync($"POST /v1/locks/{_path}?session={session.Id}&wait_ms={waitMs}", null, session.Password);
+
+    private Task<JsonElement> ReleaseAsync(Session session, long token) =>
+        api.CallAsync($"DELETE /v1/locks/{_path}?session={session.Id}&fencing_token={token}", null, session.Password);
 
     private async Task<int> CountAsync() =>
         (await api.CallAsync($"GET /v1/znodes/{_path}?view=children")).GetProperty("children").GetArrayLength();

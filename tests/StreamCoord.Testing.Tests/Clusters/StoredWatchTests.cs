@@ -26,7 +26,12 @@ public sealed class StoredWatchTests : IAsyncLifetime, IZNodeWatcher
 
     public async ValueTask InitializeAsync()
     {
-        _server = await new StreamCoordServerBuilder().WithClock(_clock).StartAsync();
+        _server = await new StreamCoordServerBuilder()
+            .WithClock(_clock)
+            .WithSetting("ZNodes:HistoryBytes", "65536")
+            .WithSetting("ZNodes:CheckpointBytes", "65536")
+            .WithSetting("Log:CompactionIntervalMs", "100")
+            .StartAsync();
         await Color.Watch(Grains.CreateObjectReference<IZNodeWatcher>(this));
         await Color.Create();
         await Poll.UntilAsync(() => _wasCalled);
@@ -50,8 +55,8 @@ public sealed class StoredWatchTests : IAsyncLifetime, IZNodeWatcher
         Zxid last = (await Color.Get()).Stat.Mzxid;
         await Poll.UntilAsync(async () =>
         {
-            _clock.Advance(TimeSpan.FromDays(2));
-            await Color.Set("green");
+            _clock.Advance(TimeSpan.FromMinutes(1));
+            await Color.Set(new byte[30_000]);
             IAsyncEnumerable<WatchEvent> history = _server
                 .Services.GetRequiredService<ICoordination>()
                 .ReadHistoryAsync(ZNodeCaller.Service, "/color", WatchKinds.Data, new Zxid(last.Value - 1), default);

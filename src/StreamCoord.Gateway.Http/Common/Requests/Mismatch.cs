@@ -6,7 +6,7 @@ namespace StreamCoord.Gateway.Http;
 /// <summary>Says why a body does not match its model. The serializer's own messages speak of .NET's types. Pure.</summary>
 internal static class Mismatch
 {
-    /// <summary>Returns null if the fault is not an unknown, missing or null member.</summary>
+    /// <summary>Returns null unless a member is unknown, missing, null, or JSON in place of text.</summary>
     public static GatewayError? Find(ReadOnlySpan<byte> json, JsonTypeInfo model)
     {
         try
@@ -31,9 +31,10 @@ internal static class Mismatch
         };
 
     private static GatewayError? FindInValue(JsonElement value, Type type, string path) =>
-        value.ValueKind == JsonValueKind.Null
-            ? GatewayErrors.Unprocessable($"Payload error. '{path}' must not be null.")
-            : Find(value, RequestModels.Options.GetTypeInfo(type), path);
+        value.ValueKind == JsonValueKind.Null ? GatewayErrors.Unprocessable($"Payload error. '{path}' must not be null.")
+        : type == typeof(string) && value.ValueKind is JsonValueKind.Object or JsonValueKind.Array
+            ? GatewayErrors.Unprocessable($"Payload error. '{path}' must be a string. To send JSON there, put it into one.")
+        : Find(value, RequestModels.Options.GetTypeInfo(type), path);
 
     private static GatewayError? FindInObject(JsonElement value, JsonTypeInfo model, string path)
     {

@@ -49,7 +49,10 @@ internal static class RequestParameters
     }
 
     /// <summary>The group in the path, which may have any name.</summary>
-    public static string Group(HttpContext context) => Route(context, "group");
+    public static string Group(HttpContext context) =>
+        Route(context, "group") is var group && !string.IsNullOrWhiteSpace(group)
+            ? group
+            : throw new RequestException(GatewayErrors.InvalidRequest("The group's name is only white space. Use visible characters."));
 
     /// <summary>Returns a route value, percent-decoded exactly once.</summary>
     public static string Route(HttpContext context, string name)

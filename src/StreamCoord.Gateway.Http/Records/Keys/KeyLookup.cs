@@ -1,4 +1,5 @@
 using System.Text;
+using Microsoft.Extensions.Logging;
 using StreamCoord.Client;
 using StreamCoord.Partitions;
 using StreamCoord.Schemas.Payloads;
@@ -6,12 +7,12 @@ using StreamCoord.Schemas.Payloads;
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary>Reads by key for requests. It retries briefly, and then throws <see cref="RequestException"/>. Thread-safe.</summary>
-internal sealed class KeyLookup(IGrainFactory grains, TimeProvider time)
+internal sealed class KeyLookup(IGrainFactory grains, ILoggerFactory logging, TimeProvider time)
 {
     /// <summary>How long retriable errors are retried: the time that a leader failover takes.</summary>
     public const int PatienceMs = 5_000;
 
-    private readonly KeyFinder _finder = new(grains, new StreamCoordClientOptions { RetryTimeoutMs = PatienceMs }, time);
+    private readonly KeyFinder _finder = new StreamCoordClient(grains, new() { RetryTimeoutMs = PatienceMs }, logging, time).Keys;
 
     /// <summary>Returns the key in the path, encoded as the request's parameters say.</summary>
     public Task<byte[]> KeyOfAsync(HttpContext context, string topic)

@@ -137,6 +137,11 @@ internal sealed class KeyResource(TopicAccess access, KeyLookup lookup, RequestM
             writer.WriteEndObject();
         }
         await writer.FlushAsync(context.RequestAborted);
+        if (sentBytes == 0)
+        {
+            // A chunked response would need a second write for its end.
+            context.Response.ContentLength = writer.BytesCommitted;
+        }
         await memory.SendAsync(context.Response.BodyWriter, time, context.RequestAborted);
 
         async ValueTask SendIfLargeAsync()

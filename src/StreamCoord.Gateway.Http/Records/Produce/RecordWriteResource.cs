@@ -42,11 +42,24 @@ internal sealed class RecordWriteResource(
         }
         ProduceRecord[] records = [.. given.Select((record, index) => RecordOf(record, $"records[{index}]"))];
         TopicProducer producer = await FindAsync(context, topic, records);
-        int[] partitions = Array.ConvertAll(records, producer.Place);
+        int[] partitions = [.. records.Select((record, index) => Place(producer, record, index))];
         ProduceOutcome[] outcomes = await Task.WhenAll(records.Zip(partitions, producer.AppendAsync));
         return Array.FindIndex(outcomes, outcome => outcome.Error is not null) is >= 0 and var first
             ? throw new RequestException(ErrorOf(outcomes, first))
             : new ProducedRecords([.. outcomes.Select(outcome => ModelOf(topic, outcome))]);
+    }
+
+    private static int Place(TopicProducer producer, ProduceRecord record, int index)
+    {
+        try
+        {
+            producer.RequireTimely(record);
+            return producer.Place(record);
+        }
+        catch (RequestException refusal)
+        {
+            throw new RequestException(refusal.Error with { Detail = $"records[{index}]: {refusal.Error.Detail}" });
+        }
     }
 
     // A repeated request would write the record again, so the client must decide.
@@ -111,10 +124,13 @@ internal sealed class RecordWriteResource(
         );
     }
 
-    // The remembered max.message.bytes may have been raised since, so it never refuses a record.
+    // The remembered limits may have been raised since, so they never refuse a record.
     private async ValueTask<TopicProducer> FindAsync(HttpContext context, string name, ProduceRecord[] records)
     {
-        return heard.FindRecent(name) is { } known && ProducerOf(known) is var producer && Array.TrueForAll(records, producer.Fits)
+        return
+            heard.FindRecent(name) is { } known
+            && ProducerOf(known) is var producer
+            && Array.TrueForAll(records, record => producer.Fits(record) && producer.IsTimely(record))
             ? producer
             : ProducerOf(await TopicLookup.DescribeOrCreateAsync(grains, context, name));
 

@@ -10,6 +10,8 @@ namespace StreamCoord.Gateway.Http.Records;
 internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders appenders, TimeProvider time, SchemaResolver schemas)
 {
     private readonly int _batchBytesMax = (int)TopicConfigs.Number(topic.Configs, TopicConfigs.MaxMessageBytes);
+    private readonly long _afterMsMax = TopicConfigs.Number(topic.Configs, TopicConfigs.MessageTimestampAfterMaxMs);
+    private readonly long _beforeMsMax = TopicConfigs.Number(topic.Configs, TopicConfigs.MessageTimestampBeforeMaxMs);
 
     /// <summary>Queues a v3 record, and returns the task of its outcome. Await each call before the next, to keep the order.</summary>
     public async ValueTask<Task<ProduceOutcome>> EnqueueAsync(V3Record json)
@@ -56,6 +58,27 @@ internal sealed class TopicProducer(TopicDescription topic, PartitionAppenders a
     }
 
     public bool Fits(ProduceRecord record) => BatchLayout.HeaderSizeBytes + record.SizeBytesMax <= _batchBytesMax;
+
+    public bool IsTimely(ProduceRecord record) =>
+        time.GetUtcNow().ToUnixTimeMilliseconds() is var nowMs
+        && (
+            (record.TimestampMs - nowMs <= _afterMsMax && nowMs - record.TimestampMs <= _beforeMsMax)
+            || topic.Configs.GetValueOrDefault(TopicConfigs.MessageTimestampType) == "LogAppendTime"
+        );
+
+    /// <summary>Refuses a timestamp that the leader would refuse only after other partitions have written their records.</summary>
+    public void RequireTimely(ProduceRecord record)
+    {
+        if (!IsTimely(record))
+        {
+            RequestException.Throw(
+                GatewayErrors.Of(
+                    ErrorCode.InvalidTimestamp,
+                    $"The timestamp {record.TimestampMs} is further from now than the topic allows. Use milliseconds since 1970."
+                )
+            );
+        }
+    }
 
     public async Task<ProduceOutcome> AppendAsync(ProduceRecord record, int partition) =>
         ProduceOutcome.Of(

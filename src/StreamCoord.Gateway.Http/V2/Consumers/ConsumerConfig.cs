@@ -24,6 +24,9 @@ internal sealed record ConsumerConfig(
 {
     /// <summary>Whether it was created in /v1, and commits by receipt. Each version of the API sees only its own consumers.</summary>
     public bool IsOfV1 { get; init; }
+
+    /// <summary>A consumer of /v1 is a static member, so that its name is unique in the group across all silos.</summary>
+    public string? InstanceId => IsOfV1 ? Name : null;
 }
 
 /// <summary>Where a consumer begins in a partition without a committed offset.</summary>

@@ -72,6 +72,10 @@ internal sealed class ConsumerReader(
         {
             return true;
         }
+        if (!await offsets.TryCommitStartsAsync().WaitAsync(stop))
+        {
+            return false;
+        }
         bool isWell = true;
         foreach (FetchedOffset committed in await offsets.FetchAsync(partitions).WaitAsync(stop))
         {

@@ -1,11 +1,16 @@
 using Microsoft.Extensions.Options;
 using StreamCoord.Api.Models;
+using StreamCoord.Groups;
+using StreamCoord.Partitions;
 using StreamCoord.Security;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.V2;
 
 /// <summary>The consumers of /v1, which are those of v2 with a subscription from the start and commits by receipt. Thread-safe.</summary>
 internal sealed class GroupConsumerResource(
+    IGrainFactory grains,
+    TimeProvider time,
     ConsumerInstances instances,
     V2ConsumerResource consumers,
     V2SubscriptionResource subscriptions,
@@ -21,21 +26,35 @@ internal sealed class GroupConsumerResource(
         {
             IsOfV1 = true,
             CommitsItself = false,
-            ResetTo = body.From switch
-            {
-                null or "earliest" => OffsetReset.Earliest,
-                "latest" => OffsetReset.Latest,
-                _ => throw new RequestException(GatewayErrors.Unprocessable($"'from' is '{body.From}': expected earliest or latest.")),
-            },
+            ResetTo = OffsetReset.Earliest,
         };
+        if (body.From is not (null or "earliest" or "latest"))
+        {
+            RequestException.Throw(GatewayErrors.Unprocessable($"'from' is '{body.From}': expected earliest or latest."));
+        }
         Func<ConsumerState, string?> subscribe = await subscriptions.SubscriptionOfAsync(context, new SubscriptionBody(body.Topics));
-        // An app that has restarted would otherwise wait until its former self is idle and gives up its partitions.
+        List<OffsetToCommit> starts = [];
+        foreach (string listed in body.Topics.Distinct())
+        {
+            TopicDescription topic = await TopicLookup.DescribeAsync(grains, listed);
+            starts.AddRange(body.From == "latest" ? await EndsOfAsync(topic, context.RequestAborted) : []);
+        }
+        // An app that has restarted would otherwise wait until its former self, on any silo, is idle and gives up its partitions.
         if (instances.Find(context) is { } former)
         {
             await instances.EndAsync(former);
         }
+        await grains.GetGrain<IConsumerGroupGrain>(group).Leave([new LeavingMember("", config.InstanceId)]);
         ConsumerInstance instance = instances.Create(config);
-        await instance.UseAsync(_ => instance.SubscribeAsync(subscribe, context.TopicReading()), CancellationToken.None);
+        await instance.UseAsync(
+            async _ =>
+            {
+                instance.Offsets.Starts = starts;
+                await instance.Offsets.TryCommitStartsAsync();
+                await instance.SubscribeAsync(subscribe, context.TopicReading());
+            },
+            CancellationToken.None
+        );
         string path = $"/v1/groups/{Uri.EscapeDataString(group)}/consumers/{Uri.EscapeDataString(name)}";
         return new CreatedConsumer(name, consumers.AddressOf(context) + path);
     }
@@ -61,4 +80,20 @@ internal sealed class GroupConsumerResource(
         await instance.UseAsync(_ => instance.Receipts.CommitAsync(receipt), context.RequestAborted);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
+
+    private Task<OffsetToCommit[]> EndsOfAsync(TopicDescription topic, CancellationToken stop) =>
+        Task.WhenAll(
+            topic.Partitions.Select(async each =>
+            {
+                var partition = new TopicPartition(topic.Name, each.Partition);
+                OffsetReply end = await new PartitionReads(grains, time).FindOffsetAsync(
+                    partition,
+                    OffsetTimestamps.Latest,
+                    IsolationLevel.ReadCommitted,
+                    stop
+                );
+                RequestException.ThrowIfFailed(end.Error, end.Message);
+                return new OffsetToCommit(partition, end.Offset, LeaderEpoch.Unknown, null) { TopicId = topic.TopicId };
+            })
+        );
 }

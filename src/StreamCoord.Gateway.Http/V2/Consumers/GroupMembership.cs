@@ -30,8 +30,9 @@ internal sealed class GroupMembership(
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(3);
     private static readonly TimeSpan RetryDelay = TimeSpan.FromMilliseconds(500);
 
-    // Empty until the group assigns an id. This field and the next two are used only by the loop.
+    // Empty until the group assigns an id. This field and the next three are used only by the loop.
     private string _memberId = "";
+    private bool _isOusted;
 
     // The partition counts used for the last assignment. Null unless this member computed it.
     private IReadOnlyDictionary<string, int>? _partitionCounts;
@@ -51,7 +52,7 @@ internal sealed class GroupMembership(
     {
         try
         {
-            while (true)
+            while (!_isOusted)
             {
                 await TryJoinAndStayAsync(stop);
             }
@@ -97,6 +98,7 @@ internal sealed class GroupMembership(
                 new JoinGroupRequest
                 {
                     MemberId = _memberId,
+                    GroupInstanceId = config.InstanceId,
                     ClientId = config.Name,
                     ClientHost = $"/{config.ClientHost}",
                     ProtocolType = ConsumerProtocol.ProtocolType,
@@ -114,7 +116,7 @@ internal sealed class GroupMembership(
             case ErrorCode.MemberIdRequired:
                 _memberId = joined.MemberId;
                 return false;
-            case ErrorCode.UnknownMemberId:
+            case ErrorCode.UnknownMemberId or ErrorCode.FencedInstanceId:
                 Forgotten();
                 return false;
             default:
@@ -148,7 +150,7 @@ internal sealed class GroupMembership(
                 // Other members may have owned its partitions in that generation.
                 state.Lose();
                 return false;
-            case ErrorCode.UnknownMemberId:
+            case ErrorCode.UnknownMemberId or ErrorCode.FencedInstanceId:
                 Forgotten();
                 return false;
             default:
@@ -171,7 +173,7 @@ internal sealed class GroupMembership(
             GroupReply reply = await group.Heartbeat(new HeartbeatRequest(offsets.Member.GenerationId, _memberId, null)).WaitAsync(stop);
             switch (reply.Error)
             {
-                case ErrorCode.UnknownMemberId:
+                case ErrorCode.UnknownMemberId or ErrorCode.FencedInstanceId:
                     Forgotten();
                     return;
                 case ErrorCode.IllegalGeneration:
@@ -219,6 +221,13 @@ internal sealed class GroupMembership(
         state.Lose();
         _memberId = "";
         offsets.Member = GroupMember.None;
+        // If a static member joined again by itself, it would oust the consumer that has taken its name. So its client must decide.
+        _isOusted = config.InstanceId is not null;
+        if (_isOusted)
+        {
+            _problem = V2Errors.ConsumerNotFound(config.Group, config.Name);
+            Changed();
+        }
     }
 
     private async Task LeaveAsync()

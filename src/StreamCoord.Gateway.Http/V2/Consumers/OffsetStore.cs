@@ -8,6 +8,29 @@ internal sealed class OffsetStore(IConsumerGroupGrain group, ConsumerState state
     /// <summary>The member id and generation used for commits.</summary>
     public GroupMember Member { get; set; } = GroupMember.None;
 
+    /// <summary>Where the consumer starts in topics for which the group has no offsets, until that is committed.</summary>
+    public IReadOnlyList<OffsetToCommit> Starts { get; set; } = [];
+
+    /// <summary>
+    /// A start at the end must be committed before any record is delivered, or the partition's next owner would start at a later end.
+    /// Returns false if the group has not accepted it yet: one with members accepts commits only from them.
+    /// </summary>
+    public async Task<bool> TryCommitStartsAsync()
+    {
+        try
+        {
+            IReadOnlyList<FetchedOffset> known = Starts.Count == 0 ? [] : await FetchAsync([.. Starts.Select(start => start.Partition)]);
+            HashSet<string> begun = [.. known.Where(each => each.Offset != Offset.None).Select(each => each.Partition.Topic)];
+            await CommitAsync([.. Starts.Where(start => !begun.Contains(start.Partition.Topic))]);
+            Starts = [];
+            return true;
+        }
+        catch (Exception exception) when (FailureTranslation.Expected(exception) is not null)
+        {
+            return false;
+        }
+    }
+
     /// <summary>Commits all positions that are not committed; durable when this returns.</summary>
     /// <exception cref="RequestException">The group rejected the commit.</exception>
     public Task CommitAllAsync() => CommitAsync(state.Uncommitted);

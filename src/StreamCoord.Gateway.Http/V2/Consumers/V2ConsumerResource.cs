@@ -95,7 +95,7 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
         {
             null or { ValueKind: JsonValueKind.Null or JsonValueKind.True } => true,
             { ValueKind: JsonValueKind.False } => false,
-            { ValueKind: JsonValueKind.String } text when bool.TryParse(text.GetString(), out bool value) => value,
+            { ValueKind: JsonValueKind.String } text when bool.TryParse(text.GetRawText().Trim('"'), out bool value) => value,
             _ => throw new RequestException(V2Errors.InvalidConfig("auto.commit.enable must be true or false.")),
         };
 
@@ -105,7 +105,7 @@ internal sealed class V2ConsumerResource(ConsumerInstances instances, IOptions<H
         {
             return @default;
         }
-        string text = number.Value.ToString();
+        string text = number.Value.GetRawText().Trim('"');
         return
             int.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out int value) && value >= min && value <= max
             ? value

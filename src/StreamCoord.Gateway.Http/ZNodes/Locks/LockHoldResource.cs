@@ -1,3 +1,4 @@
+using System.Globalization;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Api.Models;
 using StreamCoord.ZNodes;
@@ -65,8 +66,27 @@ internal sealed class LockHoldResource(
 
     public async Task ReleaseAsync(HttpContext context)
     {
+        // A release can arrive after its retry, when the session holds the lock anew. The token says which hold it ends.
+        if (
+            !long.TryParse(
+                RequestParameters.Query(context, "fencing_token"),
+                NumberStyles.None,
+                CultureInfo.InvariantCulture,
+                out long token
+            )
+        )
+        {
+            RequestException.Throw(ZNodeErrors.BadArguments("Pass fencing_token with the number that taking the lock returned."));
+        }
         (ZNodeCaller caller, string path) = await BeginAsync(context);
-        await LeaveAsync(context, caller, path, await ReadAsync(caller, path), WriteOperation.AnyVersion);
+        LockQueue queue = await ReadAsync(caller, path);
+        if (
+            queue.Own is [var own, ..]
+            && (await SendAsync(context, caller, new ExistsOperation($"{path}/{own}"), ZNodeError.NoNode)).Stat?.Czxid.Value == token
+        )
+        {
+            await LeaveAsync(context, caller, path, queue, WriteOperation.AnyVersion);
+        }
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }
 
@@ -101,6 +121,8 @@ internal sealed class LockHoldResource(
     private async Task EnterAsync(HttpContext context, ZNodeCaller caller, string path)
     {
         string prefix = $"{path}/{LockQueue.PrefixOf(caller.Session)}";
+        // A caller that could enter the queue but not leave it would block everyone. Deleting a missing child tests that right.
+        await SendAsync(context, caller, new DeleteOperation(prefix, WriteOperation.AnyVersion), ZNodeError.NoNode);
         var entry = new CreateOperation(prefix, ReadOnlyMemory<byte>.Empty, AclEntry.Open, CreateMode.EphemeralSequential);
         if ((await SendAsync(context, caller, entry, ZNodeError.NoNode)).IsOk)
         {
@@ -151,7 +173,7 @@ internal sealed class LockHoldResource(
     private async Task<ZNodeReply> SendAsync(
         HttpContext context,
         ZNodeCaller caller,
-        WriteOperation operation,
+        ZNodeOperation operation,
         params ZNodeError[] expected
     )
     {
