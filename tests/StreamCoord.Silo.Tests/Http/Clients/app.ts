@@ -1,13 +1,13 @@
 // The app of docs/http.md with openapi-fetch. Its arguments are the silo's URL and the password of admin.
 import createClient from "openapi-fetch";
-import type { paths } from "./streamcoord.js";
+import type { components, paths } from "./streamcoord.js";
 
 const [baseUrl, password] = process.argv.slice(2);
 const api = createClient<paths>({ baseUrl, headers: { Authorization: `Basic ${btoa(`admin:${password}`)}` } });
 // A znode's body is the data itself, not JSON.
 const raw = { bodySerializer: (data: unknown) => data };
 
-async function ok<T>(call: Promise<{ data?: T; error?: { detail: string } }>): Promise<T> {
+async function ok<T>(call: Promise<{ data?: T; error?: { detail?: string } }>): Promise<T> {
   const { data, error } = await call;
   if (error) throw new Error(error.detail);
   return data as T;
@@ -26,8 +26,9 @@ console.log(polled.records.map((record) => `${record.key}=${record.value}`).join
 await ok(api.POST("/v1/groups/{group}/consumers/{instance}/commit", { params: worker, body: { receipt: polled.receipt } }));
 
 // @ts-expect-error The compiler finds this mistake before the silo does.
-const mistake = await api.POST("/v1/topics/{topic}/records", { params: orders, body: { vaule: "tea" } });
-console.log(mistake.error?.detail.match(/'(\w+)' (is unknown)/)?.slice(1).join(" "));
+const misspelt: components["schemas"]["RecordToProduce"] = { vaule: "tea" };
+const mistake = await api.POST("/v1/topics/{topic}/records", { params: orders, body: misspelt });
+console.log(mistake.error?.detail?.match(/'(\w+)' (is unknown)/)?.slice(1).join(" "));
 
 const color = { path: { path: "shop/color" } };
 await ok(api.POST("/v1/znodes/{path}", { params: { path: { path: "shop" } } }));
