@@ -26,6 +26,10 @@ internal sealed class GroupChangeResource(IGrainFactory grains)
                 GatewayErrors.InvalidRequest($"'offsets' has partition {twice.Key} more than once. Specify one offset.")
             );
         }
+        foreach (IGrouping<string, TopicPartition> named in offsets.Select(offset => offset.Partition).GroupBy(each => each.Topic))
+        {
+            TopicLookup.RequirePartition(await TopicLookup.DescribeAsync(grains, named.Key), named.Max(each => each.Partition));
+        }
         OffsetsReply reply = await GroupOf(context)
             .CommitOffsets(new CommitOffsetsRequest(CommitOffsetsRequest.NoGeneration, "", null, -1, offsets) { IsReset = true });
         RequestException.ThrowIfFailed(reply.Error, reply.Message);

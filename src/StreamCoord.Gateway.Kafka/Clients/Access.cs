@@ -27,14 +27,16 @@ internal static class Access
         access.Allows(operation, AclResourceType.Cluster, AclPattern.ClusterName);
 
     /// <summary>
-    /// Returns an error if the operation is denied or the group id is empty (such a group cannot have members); otherwise null.
+    /// Returns an error if the operation is denied or the group id is blank (such a group cannot have members); otherwise null.
     /// </summary>
     public static ErrorCode? CheckGroup(this IAccess access, AclOperation operation, string groupId) =>
         groupId.Length == 0 ? ErrorCode.InvalidGroupId : access.CheckOffsetsOf(operation, groupId);
 
     /// <summary>Like <see cref="CheckGroup"/>, but accepts an empty group id, which can have offsets.</summary>
     public static ErrorCode? CheckOffsetsOf(this IAccess access, AclOperation operation, string groupId) =>
-        access.AllowsGroup(operation, groupId) ? null : ErrorCode.GroupAuthorizationFailed;
+        !access.AllowsGroup(operation, groupId) ? ErrorCode.GroupAuthorizationFailed
+        : groupId.Length > 0 && string.IsNullOrWhiteSpace(groupId) ? ErrorCode.InvalidGroupId
+        : null;
 
     /// <summary>The client's authorized operations on a resource, as a bit field (KIP-430).</summary>
     public static int Operations(this IAccess access, AclResourceType type, string name) =>

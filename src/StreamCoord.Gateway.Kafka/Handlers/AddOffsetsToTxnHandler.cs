@@ -23,7 +23,7 @@ internal sealed class AddOffsetsToTxnHandler(IGrainFactory grains, PartitionLook
 
     private async Task<ErrorCode> EnterAsync(AddOffsetsToTxnRequest request, IAccess access)
     {
-        if (request.TransactionalId.Length == 0)
+        if (string.IsNullOrWhiteSpace(request.TransactionalId))
         {
             return ErrorCode.InvalidRequest;
         }

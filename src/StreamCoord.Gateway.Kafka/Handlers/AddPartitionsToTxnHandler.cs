@@ -90,7 +90,7 @@ internal sealed class AddPartitionsToTxnHandler(IGrainFactory grains, PartitionL
     // All or nothing: if any partition is unknown or unauthorized, the others are not attempted.
     private async Task<ErrorCode> EnterAllAsync(Transaction transaction, bool isHindered)
     {
-        if (transaction.TransactionalId.Length == 0)
+        if (string.IsNullOrWhiteSpace(transaction.TransactionalId))
         {
             return ErrorCode.InvalidRequest;
         }

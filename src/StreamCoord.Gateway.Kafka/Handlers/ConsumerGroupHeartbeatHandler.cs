@@ -19,7 +19,7 @@ internal sealed class ConsumerGroupHeartbeatHandler(IGrainFactory grains)
         KafkaRequestContext context
     )
     {
-        if (request.GroupId.Length == 0)
+        if (string.IsNullOrWhiteSpace(request.GroupId))
         {
             return new ConsumerGroupHeartbeatResponse
             {

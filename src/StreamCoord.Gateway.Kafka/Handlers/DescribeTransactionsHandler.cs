@@ -19,7 +19,7 @@ internal sealed class DescribeTransactionsHandler(IGrainFactory grains)
     private async Task<DescribeTransactionsResponse.TransactionStateData> DescribeAsync(string transactionalId, IAccess access)
     {
         TransactionDescription transaction =
-            transactionalId.Length == 0 ? TransactionDescription.Refused(ErrorCode.InvalidRequest, null, transactionalId)
+            string.IsNullOrWhiteSpace(transactionalId) ? TransactionDescription.Refused(ErrorCode.InvalidRequest, null, transactionalId)
             : !access.AllowsTransactionalId(AclOperation.Describe, transactionalId)
                 ? TransactionDescription.Refused(ErrorCode.TransactionalIdAuthorizationFailed, null, transactionalId)
             : await grains.GetGrain<ITransactionGrain>(transactionalId).Describe();

@@ -39,7 +39,7 @@ internal sealed class EndTxnHandler(IGrainFactory grains) : ApiHandler<EndTxnReq
     }
 
     private static ErrorCode? Check(string transactionalId, IAccess access) =>
-        transactionalId.Length == 0 ? ErrorCode.InvalidRequest
+        string.IsNullOrWhiteSpace(transactionalId) ? ErrorCode.InvalidRequest
         : access.AllowsTransactionalId(AclOperation.Write, transactionalId) ? null
         : ErrorCode.TransactionalIdAuthorizationFailed;
 }

@@ -43,7 +43,7 @@ internal sealed class InitProducerIdHandler(IProducerIds ids, IGrainFactory grai
 
     private async Task<InitProducerIdResponse> InitTransactionalAsync(string transactionalId, InitProducerIdRequest request, short version)
     {
-        if (transactionalId.Length == 0 || (request.ProducerId < 0) != (request.ProducerEpoch < 0))
+        if (string.IsNullOrWhiteSpace(transactionalId) || (request.ProducerId < 0) != (request.ProducerEpoch < 0))
         {
             return new InitProducerIdResponse { ErrorCode = (short)ErrorCode.InvalidRequest };
         }

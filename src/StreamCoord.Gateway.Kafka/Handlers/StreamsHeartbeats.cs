@@ -11,7 +11,7 @@ internal static class StreamsHeartbeats
     public static string? Check(Request request) =>
         request switch
         {
-            { GroupId: "" } => "The group id must not be empty.",
+            _ when string.IsNullOrWhiteSpace(request.GroupId) => "The group id must not be empty.",
             { Topology: { } topology } when topology.Subtopologies.Any(part => part.SourceTopicRegex.Count > 0) =>
                 "Streams groups cannot read topics by a pattern. Name the topics, or use group.protocol=classic.",
             { WarmupTasks.Count: > 0 } or { TaskOffsets: not null } or { TaskEndOffsets: not null } =>

@@ -80,7 +80,7 @@ internal sealed class TxnOffsetCommitHandler(IGrainFactory grains, TopicIdLookup
     }
 
     private static ErrorCode? Check(TxnOffsetCommitRequest request, IAccess access) =>
-        request.TransactionalId.Length == 0 ? ErrorCode.InvalidRequest
+        string.IsNullOrWhiteSpace(request.TransactionalId) ? ErrorCode.InvalidRequest
         : access.AllowsTransactionalId(AclOperation.Write, request.TransactionalId) ? access.CheckGroup(AclOperation.Read, request.GroupId)
         : ErrorCode.TransactionalIdAuthorizationFailed;
 

@@ -1,7 +1,6 @@
 using System.Formats.Tar;
 using System.Text.Json.Nodes;
 using Microsoft.Extensions.DependencyInjection;
-using StreamCoord.Api.Models;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Tiering;
 using StreamCoord.Client;
@@ -296,7 +295,7 @@ public sealed class TopicRestoreTests(TieredSite shared) : RestoreTest(shared)
             http.PostAsync($"{url}/partitions/0?topic_id={topicId}&from={from}", new ByteArrayContent(body), Stop);
 
         Task<HttpResponseMessage> FinishAsync() =>
-            http.PostAsJsonAsync($"{url}:finish?topic_id={id}", new TopicRestoreFinish([0], [2], null), Stop);
+            http.PostAsJsonAsync($"{url}:finish?topic_id={id}", new { starts = (long[])[0], ends = (long[])[2] }, Stop);
     }
 
     [Theory]

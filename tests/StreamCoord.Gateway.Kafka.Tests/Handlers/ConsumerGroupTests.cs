@@ -262,6 +262,10 @@ public sealed class ConsumerGroupTests(SiloFixture fixture) : TopicTests(fixture
             (await Client.AskAsync<HeartbeatRequest, HeartbeatResponse>(new HeartbeatRequest { GroupId = "" }, 4)).ErrorCode
         );
         Assert.Equal(
+            (short)ErrorCode.InvalidGroupId,
+            (await Client.AskAsync<HeartbeatRequest, HeartbeatResponse>(new HeartbeatRequest { GroupId = " " }, 4)).ErrorCode
+        );
+        Assert.Equal(
             0,
             (await Client.AskAsync<DeleteGroupsRequest, DeleteGroupsResponse>(new DeleteGroupsRequest { GroupsNames = [""] }, 2))
                 .Results.Single()

@@ -7,6 +7,7 @@ using Orleans.Configuration;
 using Orleans.Serialization;
 using StreamCoord.Client;
 using StreamCoord.Gateway.Kafka.Tests.Client;
+using StreamCoord.Grains;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.Security;
@@ -25,6 +26,26 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
     /// subject to znode ACLs. <c>silos</c>: denied to all applications.
     /// </summary>
     private const string Table = """
+        ITopic.Create: Create Topic
+        ITopic.GetPartitionCount: Describe Topic
+        ITopic.Produce: Write Topic
+        ITopic.ProduceAll: Write Topic
+        IPartition.Consume: Read Topic
+        IPartition.GetEnd: Describe Topic
+        IPartition.Commit: Read Group, Read Topic
+        IPartition.GetCommitted: Describe Group, Describe Topic
+        IZNode.Create: open
+        IZNode.Get: open
+        IZNode.Exists: open
+        IZNode.GetChildren: open
+        IZNode.Set: open
+        IZNode.Delete: open
+        IZNode.Watch: open
+        IZNode.Unwatch: open
+        IZNodeTree.Multi: open
+        IZNodeTree.OpenSession: open
+        IZNodeTree.RenewOnce: open
+        IZNodeTree.CloseSession: open
         IPartitionGrain.Append: Write Topic
         IPartitionGrain.BeginTerm: silos
         IPartitionGrain.Fetch: Read Topic
@@ -223,7 +244,11 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
                     [
                         .. method
                             .GetParameters()
-                            .Select(parameter => parameter.Name == "topic" ? name : ArgumentOf(parameter.ParameterType, name)),
+                            .Select(parameter =>
+                                parameter.Name is "topic" or "group" ? name
+                                : parameter.Name == "countMax" ? 1
+                                : ArgumentOf(parameter.ParameterType, name)
+                            ),
                     ]
                 )!;
             await call;
@@ -238,7 +263,8 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
                 ? Outcome.Refused
                 : Outcome.Allowed;
         }
-        catch (UnauthorizedAccessException)
+        catch (Exception refusal)
+            when (refusal is UnauthorizedAccessException || (refusal is StreamCoordException failure && Refusals.Contains(failure.Code)))
         {
             return Outcome.Refused;
         }
@@ -265,7 +291,7 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
         : typeof(IGrainWithIntegerKey).IsAssignableFrom(type) ? grains.GetGrain(type, 0)
         : grains.GetGrain(
             type,
-            type == typeof(IPartitionGrain) || type == typeof(IPartitionKeysGrain) ? $"{name}/0"
+            type == typeof(IPartition) || type == typeof(IPartitionGrain) || type == typeof(IPartitionKeysGrain) ? $"{name}/0"
                 : type == typeof(IZNodeTreeGrain) ? $"1/{IZNodeTreeGrain.TreeName}"
                 : name
         );
@@ -294,6 +320,8 @@ internal sealed class GrainOperations(SecureSiloFixture fixture) : IAsyncDisposa
             : type == typeof(CommitTransactionOffsetsRequest) ? new CommitTransactionOffsetsRequest(name, 1, 0, true, commit)
             : type == typeof(EnterTransactionRequest) ? new EnterTransactionRequest(1, 0, partitions, EnterMode.Add)
             : type == typeof(IReadOnlyList<TopicPartition>) ? partitions
+            : type == typeof(TopicRecord) ? new TopicRecord("k", "v")
+            : type == typeof(IReadOnlyList<TopicRecord>) ? new TopicRecord[] { new("k", "v") }
             : type == typeof(TopicPartition) ? partitions[0]
             : type == typeof(IReadOnlyList<OffsetToCommit>) ? commit.Offsets
             : type == typeof(string) ? ""

@@ -101,6 +101,8 @@ public sealed class ConsumerRouteTests(ApiSilo api) : IClassFixture<ApiSilo>
 
     [Theory]
     [InlineData("PUT /v1/groups/{0}/consumers/a", """{"topics":["misspelt"]}""", 404)]
+    [InlineData("POST /v1/groups/{0}/offsets", """{"offsets":[{"topic":"{0}","partition":2,"offset":0}]}""", 404)]
+    [InlineData("GET /v1/topics/{0}/partitions/0/records?value_format=bad", "", 400)]
     [InlineData("PUT /v1/groups/%20/consumers/a", """{"topics":["{0}"]}""", 400)]
     [InlineData("POST /v1/topics/{0}/records", """{"value":{"a":1}}""", 422)]
     [InlineData("POST /v1/topics/{0}/records:batch", """{"records":[{"value":"a"},{"value":"b","timestamp":1799459373000000}]}""", 400)]

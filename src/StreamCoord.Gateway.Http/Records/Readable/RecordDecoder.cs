@@ -43,7 +43,12 @@ internal sealed class RecordDecoder(HttpContext context)
 
     public RecordFormats Formats { get; } = RecordFormats.Of(context);
 
-    public static RecordDecoder? IfRequested(HttpContext context) => ModeOf(context) == "false" ? null : new RecordDecoder(context);
+    /// <summary>Refuses an unknown format also where no decoder would use it.</summary>
+    public static RecordDecoder? IfRequested(HttpContext context)
+    {
+        _ = RecordFormats.Of(context);
+        return ModeOf(context) == "false" ? null : new RecordDecoder(context);
+    }
 
     /// <summary>Syncs the registry at the first unknown id only, which suffices for records that are older than the request.</summary>
     public Task PrepareAsync(string topic, in RecordSlice record)
