@@ -66,7 +66,7 @@ internal sealed class LockHoldResource(
 
     public async Task ReleaseAsync(HttpContext context)
     {
-        // A release can arrive after its retry, when the session holds the lock anew. The token says which hold it ends.
+        // A release can arrive after its retry, when the session has acquired the lock again. The token identifies the hold.
         if (
             !long.TryParse(
                 RequestParameters.Query(context, "fencing_token"),

@@ -6,7 +6,7 @@ namespace StreamCoord.Grains.Apps;
 
 /// <summary>The data of a watch's znode. Immutable.</summary>
 /// <param name="Path">The watched znode.</param>
-/// <param name="Watcher">The id of the observer or grain. Whoever knows an observer's id can call it, so no client may read this.</param>
+/// <param name="Watcher">The id of the observer or grain. The id allows calling the observer, so clients must not read it.</param>
 /// <param name="IsRecursive">Whether descendants are watched.</param>
 /// <param name="Caller">The app whose permissions apply, as an <c>OutsideCaller</c>; null without authorization.</param>
 internal sealed record StoredWatcher(string Path, string Watcher, bool IsRecursive, string? Caller)
