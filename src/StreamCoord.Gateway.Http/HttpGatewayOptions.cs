@@ -86,9 +86,9 @@ public sealed class HttpGatewayOptions
     public long ConsumerMemoryBytesMax { get; set; } = 256 * 1024 * 1024;
 
     /// <summary>Bytes per second that all searches, exports and copies through this silo may read.</summary>
-    /// <value>128 MiB by default: about a million small records, or a quarter of a SATA SSD's throughput.</value>
+    /// <value>1 GiB by default: about what one core searches. Reads from the disk also yield to appends.</value>
     [Option("Http:SearchBytesPerSecond", min: Sizes.MiB, max: 64 * Sizes.GiB)]
-    public long SearchBytesPerSecond { get; set; } = 128 * 1024 * 1024;
+    public long SearchBytesPerSecond { get; set; } = Sizes.GiB;
 
     /// <summary>
     /// <c>Http:AllowedHosts</c>: accepted host names, separated by semicolons. <c>*.example.com</c> allows subdomains, <c>*</c> all.

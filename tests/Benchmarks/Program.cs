@@ -109,6 +109,11 @@ static async Task<int> RunAsync(string[] args)
             return Comparison.Run(ZooKeeperWorkloads.Suite, args[1..]);
         case "compare-cluster":
             return await ClusterComparison.RunAsync(args[1..]);
+        case "kafka-tools":
+            return await KafkaTools.RunAsync(args[1..]);
+        case "interfaces" when args.Length > 1:
+            await InterfaceLoad.RunAsync(args[1]);
+            return 0;
         case "steady":
             return await SteadyComparison.RunAsync(args[1..]);
         case "disk":
@@ -194,6 +199,8 @@ static async Task<int> RunAsync(string[] args)
                 null-kafka PORT          a server for compare-kafka that stores nothing, to show the client's limit
                 compare-zookeeper OPTIONS   the same over the ZooKeeper protocol
                 compare-cluster OPTIONS  builds, Kafka, ZooKeeper and the machine's limit, with three replicas; see its --help
+                kafka-tools OPTIONS      the same servers under Kafka's three tools for performance; see its --help
+                interfaces TOOL          each everyday feature through each interface; TOOL is the program streamcoord
                 steady OPTIONS           the same servers at fixed rates: CPU time, and latency from producer to consumer; see its --help
                 disk OPTIONS             records and znodes beside bulk work, on a volume of Disk/clouddisk.sh; see its --help
                 large-silo SILO DIRECTORY [GB ...]   a restart after kill -9 with so much data, backups, and a stop

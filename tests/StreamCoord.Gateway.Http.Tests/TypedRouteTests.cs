@@ -21,7 +21,7 @@ public sealed partial class TypedRouteTests
         Cluster.TopicConfigs(Name),
         Cluster.BrokerConfigs(Name),
         Cluster.BrokerDefaults(),
-        new V2ConsumerApi($"/consumers/{Name}/instances/{Name}"),
+        new ConsumerApi($"/v1/groups/{Name}/consumers/{Name}"),
         RegistryApi.OfSilo,
     ];
 
@@ -62,15 +62,7 @@ public sealed partial class TypedRouteTests
     {
         await using GatewayHost host = await GatewayHost.StartAsync();
         // The tool prints whole records and AdminServer's fields as they arrive, and a watch is a stream.
-        string[] untyped =
-        [
-            "RecordApi.Fetch",
-            "KeyApi.Read",
-            "KeyApi.History",
-            "V2ConsumerApi.Records",
-            "ZNodeApi.Watch",
-            "ZNodeApi.Command",
-        ];
+        string[] untyped = ["RecordApi.Fetch", "KeyApi.Read", "KeyApi.History", "ZNodeApi.Watch", "ZNodeApi.Command"];
         (Sample Sample, Type[] Models)[] declared =
         [
             .. from endpoint in host.Endpoints

@@ -9,6 +9,4 @@ internal static class V2Api
     public static ApiRoute<IReadOnlyList<string>> TopicNames() => new(Get, "/topics");
 
     public static ApiRoute<V2Topic> Topic(string topic) => new(Get, $"/topics/{topic}");
-
-    public static ApiRoute<V2Consumer> CreateConsumer(string group) => new(Post, $"/consumers/{group}");
 }

@@ -1,7 +1,6 @@
 using System.CommandLine;
 using System.Globalization;
 using System.Text;
-using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
@@ -92,24 +91,31 @@ internal static class ConsumeCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         RecordSourceOptions options = SourceOf(call);
-        Action<JsonNode> print = PrinterOf(call);
-        Dictionary<string, int> partitionCounts = [];
+        using var printer = new RecordPrinter(call.Terminal, call.IsJson ? null : FormatOf(call))
+        {
+            Left = call.Value(MaxMessages) ?? long.MaxValue,
+        };
         using var stop = CancellationTokenSource.CreateLinkedTokenSource(call.Stop);
         int timeoutMs = int.CreateSaturating(call.Value(TimeoutMs) ?? Timeout.Infinite);
         stop.CancelAfter(timeoutMs);
         try
         {
-            await foreach (JsonNode record in RecordSource.Open(call, options, call.Value(MaxMessages) ?? long.MaxValue, stop.Token))
+            await foreach (RecordChunk chunk in RecordSource.Open(call, options, () => printer.Left, stop.Token))
             {
-                if (call.IsJson && (string)record["topic"]! is var topic)
+                using (chunk)
                 {
-                    // By this, 'produce --json' decides whether the record keeps its partition.
-                    record["partition_count"] = partitionCounts.TryGetValue(topic, out int count)
-                        ? count
-                        : partitionCounts[topic] = (await TopicCommands.ListPartitionsAsync(call, topic)).Count;
+                    // A reader that is slow to take the output must not look like a silent topic.
+                    stop.CancelAfter(Timeout.Infinite);
+                    foreach (string topic in call.IsJson ? options.Topics.Except(printer.Additions.Keys).ToArray() : [])
+                    {
+                        // By the count, 'produce --json' decides whether a record keeps its partition.
+                        int count = (await TopicCommands.ListPartitionsAsync(call, topic)).Count;
+                        string name = chunk.Topic is null ? "" : $",\"topic\":\"{topic}\"";
+                        printer.Additions[topic] = Encoding.UTF8.GetBytes($"{name},\"partition_count\":{count}");
+                    }
+                    printer.Print(chunk);
+                    stop.CancelAfter(timeoutMs);
                 }
-                print(record);
-                stop.CancelAfter(timeoutMs);
             }
         }
         catch (OperationCanceledException) when (!call.Stop.IsCancellationRequested)
@@ -167,12 +173,8 @@ internal static class ConsumeCommand
         );
     }
 
-    private static Action<JsonNode> PrinterOf(Invocation call)
+    private static RecordFormat FormatOf(Invocation call)
     {
-        if (call.IsJson)
-        {
-            return record => call.Out.WriteLine(Invocation.Write(record));
-        }
         string[] places =
         [
             .. call.Value(PrintTimestamp) ? ["CreateTime:%T"] : Array.Empty<string>(),
@@ -181,24 +183,6 @@ internal static class ConsumeCommand
             .. call.Value(PrintKey) ? ["%k"] : Array.Empty<string>(),
             "%s",
         ];
-        return PrinterOf(call, call.Value(Format) ?? string.Join("\\t", places) + "\\n");
-    }
-
-    /// <summary>Prints records in a <see cref="RecordFormat"/>, and reports those that could not be decoded.</summary>
-    public static Action<JsonNode> PrinterOf(Invocation call, string places)
-    {
-        var format = RecordFormat.Parse(places);
-        return record =>
-        {
-            if (record["transaction"] is { } mark)
-            {
-                call.Terminal.WriteBytes(Encoding.UTF8.GetBytes($"[{mark}] "));
-            }
-            format.Print(record, call.Terminal);
-            if ((record["value_readable"]?["problem"] ?? record["key_readable"]?["problem"]) is { } problem)
-            {
-                call.Terminal.Note($"Offset {record["offset"]} of partition {record["partition"]}: {problem}");
-            }
-        };
+        return RecordFormat.Parse(call.Value(Format) ?? string.Join("\\t", places) + "\\n");
     }
 }

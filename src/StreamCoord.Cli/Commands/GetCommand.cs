@@ -3,6 +3,7 @@ using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Http;
+using StreamCoord.Cli.Output;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -43,9 +44,11 @@ internal static class GetCommand
     public static async Task<int> RunAsync(Invocation call)
     {
         bool isHistory = call.Value(History);
-        Action<JsonNode> print = call.IsJson
-            ? record => call.Out.WriteLine(Invocation.Write(record))
-            : ConsumeCommand.PrinterOf(call, call.Value(ConsumeCommand.Format) ?? (isHistory ? @"%o\t%s\n" : @"%s\n"));
+        using var printer = new RecordPrinter(
+            call.Terminal,
+            call.IsJson ? null : RecordFormat.Parse(call.Value(ConsumeCommand.Format) ?? (isHistory ? @"%o\t%s\n" : @"%s\n"))
+        );
+        Action<JsonNode> print = printer.Print;
         (string key, string? format) = KeyPath.Of(call.Value(Key), call.Value(FormatOptions.Key));
         Decoding decoding = ConsumeCommand.DecodingOf(call) with { KeyFormat = format };
         string? at = TimeOf(call);

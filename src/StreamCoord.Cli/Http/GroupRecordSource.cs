@@ -1,93 +1,95 @@
-using System.Net.Http.Headers;
+using System.Net;
 using System.Runtime.CompilerServices;
-using System.Text;
 using System.Text.Json;
-using System.Text.Json.Nodes;
-using System.Text.Unicode;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
 namespace StreamCoord.Cli.Http;
 
 /// <summary>
-/// Reads records as a group member through the gateway's v2 consumer API. Commits a batch only when the caller asks for the record
-/// after it. So a caller that fails commits nothing of its batch, whose earlier records may be unread in a closed pipe.
+/// Reads records as a group member. Commits a chunk only when the caller asks for the next. So a caller that fails commits nothing of its
+/// chunk, whose earlier records may be unread in a closed pipe.
 /// </summary>
 internal static class GroupRecordSource
 {
-    private const string BinaryRecords = "application/vnd.kafka.binary.v2+json";
+    private const int PollRecordsMax = 100_000;
 
-    /// <summary>Joins the group and reads until it is cancelled or has yielded <paramref name="left"/> records.</summary>
-    public static async IAsyncEnumerable<JsonNode> ReadAsync(
+    private static readonly TimeSpan RejoinDelay = TimeSpan.FromSeconds(1);
+
+    /// <summary>Joins the group, and reads until it is cancelled or the caller has no records left to print.</summary>
+    public static async IAsyncEnumerable<RecordChunk> ReadAsync(
         Invocation call,
         RecordSourceOptions options,
         string group,
-        long left,
+        Func<long> left,
         [EnumeratorCancellation] CancellationToken stop
     )
     {
-        var settings = new CreateConsumerBody(AutoOffsetReset: options.From, AutoCommitEnable: JsonElement.Parse("false"));
-        V2Consumer instance = await call.Gateway.SendAsync(V2Api.CreateConsumer(group), ApiClient.Json(settings), stop);
-        var consumer = new V2ConsumerApi(instance.BaseUri);
+        string name = $"streamcoord-{Guid.NewGuid():N}";
+        ConsumerApi consumer = await JoinAsync(call, options, group, name, stop);
         try
         {
-            await call.Gateway.SendAsync(consumer.Subscribe(), ApiClient.Json(new SubscriptionBody(options.Topics)), stop);
-            while (left > 0)
+            while (left() > 0)
             {
-                HttpRequestMessage request = consumer.Records(options.Decoding).ToRequest();
-                request.Headers.Accept.Add(new MediaTypeWithQualityHeaderValue(BinaryRecords));
-                // Records beyond the limit are left for the next consumer.
-                JsonNode[] batch = [.. (await call.Gateway.SendAsync(request, stop))!.AsArray().Take(int.CreateSaturating(left))!];
-                foreach (JsonNode record in batch)
+                (RecordChunk? chunk, JsonElement rest) = (null, default);
+                try
                 {
-                    yield return FromVersion2(record);
+                    ApiRoute poll = consumer.Poll(Math.Min(left(), PollRecordsMax), options.Decoding);
+                    using HttpResponseMessage response = await call.Gateway.OpenAsync(poll, stop);
+                    (chunk, rest) = await RecordChunk.ReadJsonAsync(response, null, stop);
                 }
-                await CommitAsync(call, consumer, batch);
-                left -= batch.Length;
+                catch (CliException gone) when (gone.Status == HttpStatusCode.NotFound)
+                {
+                    consumer = await JoinAsync(call, options, group, name, stop);
+                    continue;
+                }
+                yield return chunk;
+                await CommitAsync(call, consumer, rest.GetProperty("receipt").GetString()!);
             }
         }
         finally
         {
-            await call.Gateway.SendAsync(consumer.Close(), CancellationToken.None);
+            await call.Gateway.SendIfExistsAsync(consumer.Leave().ToRequest(), CancellationToken.None);
+        }
+    }
+
+    // A consumer is often started before its producer has created the topic.
+    private static async Task<ConsumerApi> JoinAsync(
+        Invocation call,
+        RecordSourceOptions options,
+        string group,
+        string name,
+        CancellationToken stop
+    )
+    {
+        for (bool isFirst = true; ; isFirst = false)
+        {
+            try
+            {
+                HttpContent body = ApiClient.Json(new ConsumerCreation(options.Topics, options.From));
+                return new((await call.Gateway.SendAsync(ConsumerApi.Join(group, name), body, stop)).Url);
+            }
+            catch (CliException missing) when (missing.Status == HttpStatusCode.NotFound)
+            {
+                if (isFirst)
+                {
+                    call.Terminal.Note($"{missing.Message} Waiting for it.");
+                }
+                await Task.Delay(RejoinDelay, call.Terminal.Time, stop);
+            }
         }
     }
 
     // Ctrl-C does not cancel it, because the records have been printed.
-    private static async Task CommitAsync(Invocation call, V2ConsumerApi consumer, JsonNode[] batch)
+    private static async Task CommitAsync(Invocation call, ConsumerApi consumer, string receipt)
     {
-        OffsetBody[] partitions =
-        [
-            .. from record in batch
-            group (long)record["offset"]! by (Topic: (string)record["topic"]!, Index: (int)record["partition"]!) into partition
-            select new OffsetBody(partition.Key.Topic, partition.Key.Index, partition.Last()),
-        ];
-        if (partitions.Length > 0)
+        try
         {
-            await call.Gateway.SendAsync(consumer.Commit(), ApiClient.Json(new OffsetsBody(partitions)), CancellationToken.None);
+            await call.Gateway.SendAsync(consumer.Commit(), ApiClient.Json(new PollReceipt(receipt)), CancellationToken.None);
         }
-    }
-
-    private static JsonObject FromVersion2(JsonNode record)
-    {
-        var result = new JsonObject
+        catch (CliException stale) when (stale.Status is HttpStatusCode.Conflict or HttpStatusCode.NotFound)
         {
-            ["topic"] = record["topic"]!.DeepClone(),
-            ["partition"] = record["partition"]!.DeepClone(),
-            ["offset"] = record["offset"]!.DeepClone(),
-            ["timestamp"] = record["timestamp"]?.DeepClone(),
-        };
-        foreach (string member in (string[])["key", "value"])
-        {
-            result[$"{member}_base64"] = record[member]?.DeepClone();
-            foreach (string form in new[] { $"{member}_decoded", $"{member}_readable" }.Where(name => record[name] is not null))
-            {
-                result[form] = record[form]!.DeepClone();
-            }
-            if ((string?)record[member] is { } base64 && Convert.FromBase64String(base64) is var bytes && Utf8.IsValid(bytes))
-            {
-                result[member] = Encoding.UTF8.GetString(bytes);
-            }
+            call.Terminal.Note("The group has rebalanced. It delivers the last printed records again, here or to another consumer.");
         }
-        return result;
     }
 }

@@ -1,11 +1,12 @@
 using System.Globalization;
-using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
 using System.Text;
-using System.Text.Json.Nodes;
 using System.Threading.Channels;
 using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Commands;
+using StreamCoord.Cli.Output;
+using StreamCoord.Records;
 
 namespace StreamCoord.Cli.Http;
 
@@ -14,46 +15,45 @@ internal static class RecordSource
 {
     private const int PageWaitMs = 10_000;
     private const int TransactionWaitMs = 3_000;
-    private const int MergedRecordsMax = 1_000;
+    private const int ChunkBytes = 256 * 1024;
 
-    /// <summary>Yields records in the /v1 format with the topic name added, until it is cancelled or reaches a limit.</summary>
-    public static IAsyncEnumerable<JsonNode> Open(Invocation call, RecordSourceOptions options, long recordsMax, CancellationToken stop) =>
-        recordsMax <= 0 ? AsyncEnumerable.Empty<JsonNode>()
-        : options.Group is { } group ? GroupRecordSource.ReadAsync(call, options, group, recordsMax, stop)
-        : TakeAsync(OpenWithoutGroup(call, options, stop), recordsMax);
-
-    private static async IAsyncEnumerable<JsonNode> TakeAsync(IAsyncEnumerable<JsonNode> records, long left)
+    /// <summary>Yields chunks that have records, until it is cancelled or the caller has no records left to print.</summary>
+    public static async IAsyncEnumerable<RecordChunk> Open(
+        Invocation call,
+        RecordSourceOptions options,
+        Func<long> left,
+        [EnumeratorCancellation] CancellationToken stop
+    )
     {
-        await foreach (JsonNode record in records)
+        IAsyncEnumerable<RecordChunk> chunks =
+            left() <= 0 ? AsyncEnumerable.Empty<RecordChunk>()
+            : options.Group is { } group ? GroupRecordSource.ReadAsync(call, options, group, left, stop)
+            : options.ToEnd ? ReadAheadAsync([ReadToEndAsync(call, options)], stop)
+            : ReadAheadAsync([.. options.Topics.Select(topic => FollowAsync(call, options, topic))], stop);
+        await foreach (RecordChunk chunk in chunks)
         {
-            yield return record;
-            if (--left == 0)
+            if (chunk.IsEmpty)
+            {
+                chunk.Dispose();
+                continue;
+            }
+            yield return chunk;
+            // A group must be resumed, so that it commits the chunk.
+            if (left() == 0 && options.Group is null)
             {
                 break;
             }
         }
     }
 
-    private static IAsyncEnumerable<JsonNode> OpenWithoutGroup(Invocation call, RecordSourceOptions options, CancellationToken stop) =>
-        options.ToEnd ? ReadToEndAsync(call, options, stop)
-        : options.Topics is [var topic] ? FollowAsync(call, options, topic, stop)
-        : MergeAsync([.. options.Topics.Select(topic => FollowAsync(call, options, topic, stop))], stop);
+    private static IAsyncEnumerable<RecordChunk> FollowAsync(Invocation call, RecordSourceOptions options, string topic) =>
+        options.Partition is { } partition ? FollowPartitionAsync(call, options, topic, partition) : FollowAllAsync(call, options, topic);
 
-    private static IAsyncEnumerable<JsonNode> FollowAsync(
+    private static async IAsyncEnumerable<RecordChunk> FollowAllAsync(
         Invocation call,
         RecordSourceOptions options,
         string topic,
-        CancellationToken stop
-    ) =>
-        options.Partition is { } partition
-            ? FollowPartitionAsync(call, options, topic, partition, stop)
-            : FollowAllAsync(call, options, topic, stop);
-
-    private static async IAsyncEnumerable<JsonNode> FollowAllAsync(
-        Invocation call,
-        RecordSourceOptions options,
-        string topic,
-        [EnumeratorCancellation] CancellationToken stop
+        [EnumeratorCancellation] CancellationToken stop = default
     )
     {
         // A position is sent as the body, because it may be too long for a URL or header.
@@ -62,9 +62,13 @@ internal static class RecordSource
             : RecordApi
                 .StreamFromPosition(topic, options.Decoding, options.Isolation)
                 .ToRequest(new StringContent(await PositionOfAsync(call, topic, options.From), Encoding.ASCII, "text/plain"));
-        await foreach (SseItem<string> item in call.Gateway.StreamAsync(request, stop))
+        using HttpResponseMessage response = await call.Gateway.OpenAsync(request, stop);
+        await using Stream body = await response.Content.ReadAsStreamAsync(stop);
+        using var lines = new PooledBuffer();
+        while (await body.ReadAsync(lines.GetMemory(ChunkBytes), stop) is > 0 and var count)
         {
-            yield return Named(JsonNode.Parse(item.Data)!, topic);
+            lines.Advance(count);
+            yield return new RecordChunk(topic, TakeEvents(lines, call.Terminal));
         }
         stop.ThrowIfCancellationRequested();
         throw new CliException(
@@ -72,6 +76,28 @@ internal static class RecordSource
             $"The silo has ended the stream of topic '{topic}', because the topic was deleted or the silo is stopping. "
                 + "Run the command again, or use --group to continue through such changes."
         );
+    }
+
+    // The stream reports skipped records in comments, which the framework's parser of events drops. Leaves an incomplete line.
+    private static PooledBuffer TakeEvents(PooledBuffer lines, Terminal terminal)
+    {
+        var records = new PooledBuffer();
+        Span<byte> rest = lines.WrittenSpan;
+        records.GetSpan(rest.Length);
+        for (int end; (end = rest.IndexOf((byte)'\n')) >= 0; rest = rest[(end + 1)..])
+        {
+            if (rest.StartsWith("data: "u8))
+            {
+                records.Write(rest["data: ".Length..end]);
+            }
+            else if (rest.StartsWith(": partition "u8))
+            {
+                terminal.Note($"P{Encoding.UTF8.GetString(rest[": p".Length..end])}");
+            }
+        }
+        rest.CopyTo(lines.WrittenSpan);
+        lines.Truncate(rest.Length);
+        return records;
     }
 
     private static async Task<string> PositionOfAsync(Invocation call, string topic, string from)
@@ -99,12 +125,12 @@ internal static class RecordSource
             );
     }
 
-    private static async IAsyncEnumerable<JsonNode> FollowPartitionAsync(
+    private static async IAsyncEnumerable<RecordChunk> FollowPartitionAsync(
         Invocation call,
         RecordSourceOptions options,
         string topic,
         int partition,
-        [EnumeratorCancellation] CancellationToken stop
+        [EnumeratorCancellation] CancellationToken stop = default
     )
     {
         long from = await FindStartAsync(call, topic, partition, options.From);
@@ -116,20 +142,17 @@ internal static class RecordSource
         string? topicId = null;
         while (true)
         {
-            JsonNode page = await ReadPageAsync(call, options, (topic, topicId), partition, from, PageWaitMs, stop);
-            topicId ??= (string?)page["topic_id"];
-            foreach (JsonNode? record in page["records"]!.AsArray())
-            {
-                yield return Named(record!, topic);
-            }
-            from = (long)page["next_offset"]!;
+            RecordChunk page;
+            (page, topicId) = await ReadPageAsync(call, options, (topic, topicId), partition, from, PageWaitMs, stop);
+            from = page.End;
+            yield return page;
         }
     }
 
-    private static async IAsyncEnumerable<JsonNode> ReadToEndAsync(
+    private static async IAsyncEnumerable<RecordChunk> ReadToEndAsync(
         Invocation call,
         RecordSourceOptions options,
-        [EnumeratorCancellation] CancellationToken stop
+        [EnumeratorCancellation] CancellationToken stop = default
     )
     {
         List<string> withheld = [];
@@ -142,18 +165,16 @@ internal static class RecordSource
                 for (long from = await FindStartAsync(call, topic, partition, options.From); from < end; )
                 {
                     int waitMs = withheld.Count == 0 ? TransactionWaitMs : 0;
-                    JsonNode page = await ReadPageAsync(call, options, (topic, topicId), partition, from, waitMs, stop);
-                    if ((long)page["next_offset"]! == from)
+                    (RecordChunk page, topicId) = await ReadPageAsync(call, options, (topic, topicId), partition, from, waitMs, stop);
+                    long next = page.End;
+                    page = page with { End = Math.Min(next, end) };
+                    yield return page;
+                    if (next == from)
                     {
                         withheld.Add($"{topic}:{partition} from offset {from}");
                         break;
                     }
-                    topicId ??= (string?)page["topic_id"];
-                    foreach (JsonNode? record in page["records"]!.AsArray().Where(record => (long)record!["offset"]! < end))
-                    {
-                        yield return Named(record!, topic);
-                    }
-                    from = (long)page["next_offset"]!;
+                    from = next;
                 }
             }
         }
@@ -167,7 +188,7 @@ internal static class RecordSource
         }
     }
 
-    private static Task<JsonNode> ReadPageAsync(
+    private static async Task<(RecordChunk Page, string? TopicId)> ReadPageAsync(
         Invocation call,
         RecordSourceOptions options,
         (string Name, string? Id) topic,
@@ -175,48 +196,62 @@ internal static class RecordSource
         long from,
         int waitMs,
         CancellationToken stop
-    ) =>
-        call.Gateway.SendAsync(
-            RecordApi.Fetch(
-                topic.Name,
-                partition,
-                from,
-                maxWaitMs: waitMs,
-                topicId: topic.Id,
-                decoding: options.Decoding,
-                isolation: options.Isolation
-            ),
-            stop
+    )
+    {
+        ApiRoute route = RecordApi.Fetch(
+            topic.Name,
+            partition,
+            from,
+            maxWaitMs: waitMs,
+            topicId: topic.Id,
+            decoding: options.Decoding,
+            isolation: options.Isolation
         );
+        using HttpRequestMessage request = route.ToRequest();
+        if (!call.IsJson && options is { Isolation: null, Decoding.Mode: "false" })
+        {
+            request.Headers.Accept.Add(new(BatchPages.MediaType));
+        }
+        using HttpResponseMessage response = await call.Gateway.OpenAsync(request, stop);
+        (RecordChunk page, string? topicId) = await RecordChunk.ReadPageAsync(response, new(topic.Name, partition), stop);
+        return (page with { From = from }, topic.Id ?? topicId);
+    }
 
-    private static async IAsyncEnumerable<JsonNode> MergeAsync(
-        IReadOnlyList<IAsyncEnumerable<JsonNode>> sources,
+    // Reads all sources at once, and while the caller prints.
+    private static async IAsyncEnumerable<RecordChunk> ReadAheadAsync(
+        IReadOnlyList<IAsyncEnumerable<RecordChunk>> sources,
         [EnumeratorCancellation] CancellationToken stop
     )
     {
         using var ended = CancellationTokenSource.CreateLinkedTokenSource(stop);
-        Channel<JsonNode> records = Channel.CreateBounded<JsonNode>(MergedRecordsMax);
-        Task[] readers = [.. sources.Select(ReadAsync)];
+        Channel<RecordChunk> records = Channel.CreateBounded<RecordChunk>(1);
+        Task readers = ReadAllAsync();
         try
         {
-            await foreach (JsonNode record in records.Reader.ReadAllAsync(stop))
+            await foreach (RecordChunk chunk in records.Reader.ReadAllAsync(stop))
             {
-                yield return record;
+                yield return chunk;
             }
         }
         finally
         {
             await ended.CancelAsync();
-            await Task.WhenAll(readers);
+            await readers;
         }
 
-        async Task ReadAsync(IAsyncEnumerable<JsonNode> source)
+        async Task ReadAllAsync()
+        {
+            await Task.WhenAll(sources.Select(ReadAsync));
+            records.Writer.TryComplete();
+        }
+
+        async Task ReadAsync(IAsyncEnumerable<RecordChunk> source)
         {
             try
             {
-                await foreach (JsonNode record in source.WithCancellation(ended.Token))
+                await foreach (RecordChunk chunk in source.WithCancellation(ended.Token))
                 {
-                    await records.Writer.WriteAsync(record, ended.Token);
+                    await records.Writer.WriteAsync(chunk, ended.Token);
                 }
             }
             catch (Exception failure)
@@ -225,11 +260,5 @@ internal static class RecordSource
                 records.Writer.TryComplete(failure);
             }
         }
-    }
-
-    private static JsonNode Named(JsonNode record, string topic)
-    {
-        record["topic"] = topic;
-        return record;
     }
 }

@@ -1,7 +1,7 @@
-using System.Buffers;
 using System.Globalization;
 using System.Text;
-using System.Text.Json.Nodes;
+using StreamCoord.Api.Models;
+using StreamCoord.Records;
 
 namespace StreamCoord.Cli.Output;
 
@@ -16,17 +16,17 @@ internal sealed class RecordFormat
         "%s value, %S its length, %k key, %K its length, %t topic, %p partition, %o offset, %T timestamp, %h headers, %% a percent sign; "
         + "\\n, \\t, \\r, \\0 and \\\\ as in C";
 
-    private static readonly byte[] Null = "null"u8.ToArray();
+    private const int NumberBytesMax = 20;
 
-    private readonly IReadOnlyList<Action<JsonNode, IBufferWriter<byte>>> _parts;
+    private readonly Action<PrintedRecord, PooledBuffer>[] _parts;
 
-    private RecordFormat(IReadOnlyList<Action<JsonNode, IBufferWriter<byte>>> parts) => _parts = parts;
+    private RecordFormat(Action<PrintedRecord, PooledBuffer>[] parts) => _parts = parts;
 
     /// <summary>Parses a format string.</summary>
     /// <exception cref="CliException">The format contains an unknown placeholder.</exception>
     public static RecordFormat Parse(string text)
     {
-        var parts = new List<Action<JsonNode, IBufferWriter<byte>>>();
+        var parts = new List<Action<PrintedRecord, PooledBuffer>>();
         for (int i = 0; i < text.Length; i++)
         {
             if (text[i] is not ('%' or '\\') || i == text.Length - 1)
@@ -38,21 +38,18 @@ internal sealed class RecordFormat
             }
             parts.Add(text[i] == '%' ? Place(text[++i]) : Literal(Escaped(text[++i])));
         }
-        return new RecordFormat(parts);
+        return new RecordFormat([.. parts]);
     }
 
-    /// <summary>Prints a record.</summary>
-    public void Print(JsonNode record, Terminal terminal)
+    public void Write(PrintedRecord record, PooledBuffer output)
     {
-        var line = new ArrayBufferWriter<byte>();
-        foreach (Action<JsonNode, IBufferWriter<byte>> part in _parts)
+        foreach (Action<PrintedRecord, PooledBuffer> part in _parts)
         {
-            part(record, line);
+            part(record, output);
         }
-        terminal.WriteBytes(line.WrittenSpan);
     }
 
-    private static Action<JsonNode, IBufferWriter<byte>> Literal(string text)
+    private static Action<PrintedRecord, PooledBuffer> Literal(string text)
     {
         byte[] bytes = Encoding.UTF8.GetBytes(text);
         return (_, output) => output.Write(bytes);
@@ -69,43 +66,36 @@ internal sealed class RecordFormat
             _ => throw CliException.Usage($"--format does not support '\\{letter}'. Use: {Places}."),
         };
 
-    private static Action<JsonNode, IBufferWriter<byte>> Place(char letter) =>
+    private static Action<PrintedRecord, PooledBuffer> Place(char letter) =>
         letter switch
         {
-            's' or 'v' => (record, output) => output.Write(BytesOf(record, "value") ?? Null),
-            'S' or 'V' => (record, output) => Write(output, LengthOf(record, "value")),
-            'k' => (record, output) => output.Write(BytesOf(record, "key") ?? Null),
-            'K' => (record, output) => Write(output, LengthOf(record, "key")),
-            't' => (record, output) => Write(output, record["topic"]),
-            'p' => (record, output) => Write(output, record["partition"]),
-            'o' => (record, output) => Write(output, record["offset"]),
-            'T' => (record, output) => Write(output, record["timestamp"]),
+            's' or 'v' => (record, output) => output.Write(record.Value.Bytes),
+            'S' or 'V' => (record, output) => Write(output, record.Value.IsNull ? -1 : record.Value.Bytes.Length),
+            'k' => (record, output) => output.Write(record.Key.Bytes),
+            'K' => (record, output) => Write(output, record.Key.IsNull ? -1 : record.Key.Bytes.Length),
+            't' => (record, output) => Encoding.UTF8.GetBytes(record.Topic, output),
+            'p' => (record, output) => Write(output, record.Partition),
+            'o' => (record, output) => Write(output, record.Offset),
+            'T' => (record, output) => Write(output, record.TimestampMs),
             'h' => WriteHeaders,
             '%' => Literal("%"),
             _ => throw CliException.Usage($"--format does not support '%{letter}'. Use: {Places}."),
         };
 
-    private static void WriteHeaders(JsonNode record, IBufferWriter<byte> output)
+    private static void WriteHeaders(PrintedRecord record, PooledBuffer output)
     {
         string separator = "";
-        foreach (JsonNode? header in record["headers"]?.AsArray() ?? [])
+        foreach (HeaderData header in record.Headers)
         {
-            Write(output, $"{separator}{header!["name"]}=");
-            output.Write(BytesOf(header, "value") ?? Null);
+            Encoding.UTF8.GetBytes($"{separator}{header.Name}=", output);
+            output.Write(header.ValueBase64 is { } value ? value.Span : "null"u8);
             separator = ",";
         }
     }
 
-    private static void Write(IBufferWriter<byte> output, object? text) =>
-        output.Write(Encoding.UTF8.GetBytes(Convert.ToString(text, CultureInfo.InvariantCulture) ?? ""));
-
-    private static int LengthOf(JsonNode record, string member) => BytesOf(record, member)?.Length ?? -1;
-
-    private static JsonNode? WholeText(JsonNode? readable) => (bool?)readable?["is_cut"] == false ? readable!["text"] : null;
-
-    private static byte[]? BytesOf(JsonNode record, string member) =>
-        (string?)(WholeText(record[$"{member}_readable"]) ?? record[$"{member}_decoded"]?["json"] ?? record[member]) is { } text
-            ? Encoding.UTF8.GetBytes(text)
-        : (string?)record[$"{member}_base64"] is { } base64 ? Convert.FromBase64String(base64)
-        : null;
+    private static void Write(PooledBuffer output, long number)
+    {
+        number.TryFormat(output.GetSpan(NumberBytesMax), out int length, default, CultureInfo.InvariantCulture);
+        output.Advance(length);
+    }
 }

@@ -56,7 +56,7 @@ internal sealed record Terminal(TextWriter Out, TextWriter Error, Func<Stream> O
     /// <summary>Writes output that may be text or binary.</summary>
     public void WriteBytes(ReadOnlySpan<byte> bytes)
     {
-        if (Utf8.IsValid(bytes))
+        if (Bytes is not RedirectedOutput && Utf8.IsValid(bytes))
         {
             Out.Write(Encoding.UTF8.GetString(bytes));
             return;

@@ -13,16 +13,21 @@ internal static class RecordJson
     /// </summary>
     private const int PieceBytes = 32 * 1024;
 
-    public static void Write(Utf8JsonWriter writer, int partition, scoped in RecordView record, string? transaction = null) =>
-        Write(writer, partition, record.Offset, record.TimestampMs, record.Key, record.Value, record.Headers, transaction: transaction);
+    private static readonly PartNames KeyNames = new("key");
+    private static readonly PartNames ValueNames = new("value");
+
+    public static void Write(Utf8JsonWriter writer, int partition, scoped in RecordView record, string? transaction = null)
+    {
+        WriteStart(writer, partition, record.Offset, record.TimestampMs, transaction, default);
+        WriteRest(writer, record.Key, record.Value, record.Headers, null);
+    }
 
     /// <summary>Writes a committed record with the name of its topic.</summary>
     public static void Write(Utf8JsonWriter writer, TopicPartition partition, scoped in RecordView record, RecordDecoder? decoder)
     {
-        WriteStart(writer, partition.Partition, record.Offset, record.TimestampMs);
-        writer.WriteString("topic", partition.Topic);
-        WriteBytes(writer, "key", "key_base64", record.Key);
-        WriteBytes(writer, "value", "value_base64", record.Value);
+        WriteStart(writer, partition.Partition, record.Offset, record.TimestampMs, null, (partition.Topic, 0));
+        WriteBytes(writer, KeyNames, record.Key);
+        WriteBytes(writer, ValueNames, record.Value);
         decoder?.Write(writer, partition.Topic, record.Key, record.Value, record.Headers);
         WriteEnd(writer, record.Headers);
     }
@@ -32,19 +37,13 @@ internal static class RecordJson
         int partition,
         in RecordSlice record,
         TopicDecoder? decoder = null,
-        string? transaction = null
-    ) =>
-        Write(
-            writer,
-            partition,
-            record.Offset,
-            record.TimestampMs,
-            BytesOf(record.Key),
-            BytesOf(record.Value),
-            record.Headers,
-            decoder,
-            transaction
-        );
+        string? transaction = null,
+        (string? Name, int PartitionCount) topic = default
+    )
+    {
+        WriteStart(writer, partition, record.Offset, record.TimestampMs, transaction, topic);
+        WriteRest(writer, BytesOf(record.Key), BytesOf(record.Value), record.Headers, decoder);
+    }
 
     /// <summary>Writes a possibly large record, with its key and value in chunks.</summary>
     /// <param name="writer">The JSON writer.</param>
@@ -66,61 +65,59 @@ internal static class RecordJson
         int partitionCount = 0
     )
     {
-        WriteStart(writer, partition, record.Offset, record.TimestampMs);
-        if (topic is not null)
-        {
-            writer.WriteString("topic", topic);
-        }
-        if (partitionCount > 0)
-        {
-            writer.WriteNumber("partition_count", partitionCount);
-        }
-        if (transaction is not null)
-        {
-            writer.WriteString("transaction", transaction);
-        }
-        await WriteBytesAsync(writer, "key", "key_base64", record.Key, sendAsync);
-        await WriteBytesAsync(writer, "value", "value_base64", record.Value, sendAsync);
+        WriteStart(writer, partition, record.Offset, record.TimestampMs, transaction, (topic, partitionCount));
+        await WriteBytesAsync(writer, KeyNames, record.Key, sendAsync);
+        await WriteBytesAsync(writer, ValueNames, record.Value, sendAsync);
         decoder?.Records.Write(writer, decoder.Topic, BytesOf(record.Key), BytesOf(record.Value), record.Headers);
         WriteEnd(writer, record.Headers);
     }
 
     private static NullableBytes BytesOf(ReadOnlyMemory<byte>? bytes) => bytes is { } present ? present.Span : NullableBytes.Null;
 
-    private static void Write(
+    private static void WriteRest(
         Utf8JsonWriter writer,
-        int partition,
-        Offset offset,
-        long timestampMs,
         NullableBytes key,
         NullableBytes value,
         RecordHeaders headers,
-        TopicDecoder? decoder = null,
-        string? transaction = null
+        TopicDecoder? decoder
     )
     {
-        WriteStart(writer, partition, offset, timestampMs);
-        if (transaction is not null)
-        {
-            writer.WriteString("transaction", transaction);
-        }
-        WriteBytes(writer, "key", "key_base64", key);
-        WriteBytes(writer, "value", "value_base64", value);
+        WriteBytes(writer, KeyNames, key);
+        WriteBytes(writer, ValueNames, value);
         decoder?.Records.Write(writer, decoder.Topic, key, value, headers);
         WriteEnd(writer, headers);
     }
 
-    private static void WriteStart(Utf8JsonWriter writer, int partition, Offset offset, long timestampMs)
+    private static void WriteStart(
+        Utf8JsonWriter writer,
+        int partition,
+        Offset offset,
+        long timestampMs,
+        string? transaction,
+        (string? Name, int PartitionCount) topic
+    )
     {
         writer.WriteStartObject();
-        writer.WriteNumber("partition", partition);
-        writer.WriteNumber("offset", offset.Value);
-        writer.WriteNumber("timestamp", timestampMs);
+        writer.WriteNumber("partition"u8, partition);
+        writer.WriteNumber("offset"u8, offset.Value);
+        writer.WriteNumber("timestamp"u8, timestampMs);
+        if (topic.Name is not null)
+        {
+            writer.WriteString("topic"u8, topic.Name);
+        }
+        if (topic.PartitionCount > 0)
+        {
+            writer.WriteNumber("partition_count"u8, topic.PartitionCount);
+        }
+        if (transaction is not null)
+        {
+            writer.WriteString("transaction"u8, transaction);
+        }
     }
 
     private static void WriteEnd(Utf8JsonWriter writer, RecordHeaders headers)
     {
-        writer.WritePropertyName("headers");
+        writer.WritePropertyName("headers"u8);
         WriteHeaders(writer, headers);
         writer.WriteEndObject();
     }
@@ -154,18 +151,17 @@ internal static class RecordJson
 
     private static async ValueTask WriteBytesAsync(
         Utf8JsonWriter writer,
-        string textName,
-        string base64Name,
+        PartNames names,
         ReadOnlyMemory<byte>? bytes,
         Func<ValueTask> sendAsync
     )
     {
         if (bytes is not { Length: > PieceBytes } rest)
         {
-            WriteBytes(writer, textName, base64Name, BytesOf(bytes));
+            WriteBytes(writer, names, BytesOf(bytes));
             return;
         }
-        bool isText = BeginPieces(writer, textName, base64Name, rest.Span);
+        bool isText = BeginPieces(writer, names, rest.Span);
         while (!rest.IsEmpty)
         {
             ReadOnlyMemory<byte> piece = rest[..Math.Min(rest.Length, PieceBytes)];
@@ -176,9 +172,9 @@ internal static class RecordJson
     }
 
     // In a single write, the writer would allocate six times the size of a text that needs escaping.
-    private static void WritePieces(Utf8JsonWriter writer, string textName, string base64Name, ReadOnlySpan<byte> rest)
+    private static void WritePieces(Utf8JsonWriter writer, PartNames names, ReadOnlySpan<byte> rest)
     {
-        bool isText = BeginPieces(writer, textName, base64Name, rest);
+        bool isText = BeginPieces(writer, names, rest);
         while (!rest.IsEmpty)
         {
             ReadOnlySpan<byte> piece = rest[..Math.Min(rest.Length, PieceBytes)];
@@ -187,10 +183,10 @@ internal static class RecordJson
         }
     }
 
-    private static bool BeginPieces(Utf8JsonWriter writer, string textName, string base64Name, ReadOnlySpan<byte> bytes)
+    private static bool BeginPieces(Utf8JsonWriter writer, PartNames names, ReadOnlySpan<byte> bytes)
     {
         bool isText = Utf8.IsValid(bytes);
-        writer.WritePropertyName(isText ? textName : base64Name);
+        writer.WritePropertyName(isText ? names.Text : names.Base64);
         return isText;
     }
 
@@ -206,23 +202,23 @@ internal static class RecordJson
         }
     }
 
-    private static void WriteBytes(Utf8JsonWriter writer, string textName, string base64Name, NullableBytes bytes)
+    private static void WriteBytes(Utf8JsonWriter writer, PartNames names, NullableBytes bytes)
     {
         if (bytes.IsNull)
         {
-            writer.WriteNull(textName);
+            writer.WriteNull(names.Text);
         }
         else if (bytes.Span.Length > PieceBytes)
         {
-            WritePieces(writer, textName, base64Name, bytes.Span);
+            WritePieces(writer, names, bytes.Span);
         }
         else if (Utf8.IsValid(bytes.Span))
         {
-            writer.WriteString(textName, bytes.Span);
+            writer.WriteString(names.Text, bytes.Span);
         }
         else
         {
-            writer.WriteBase64String(base64Name, bytes.Span);
+            writer.WriteBase64String(names.Base64, bytes.Span);
         }
     }
 
@@ -236,5 +232,12 @@ internal static class RecordJson
         {
             writer.WriteBase64String(name, bytes.Span);
         }
+    }
+
+    private sealed class PartNames(string name)
+    {
+        public JsonEncodedText Text { get; } = JsonEncodedText.Encode(name);
+
+        public JsonEncodedText Base64 { get; } = JsonEncodedText.Encode($"{name}_base64");
     }
 }

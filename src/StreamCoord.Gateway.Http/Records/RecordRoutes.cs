@@ -71,7 +71,12 @@ internal static class RecordRoutes
             RecordDecoder.Parameter,
             RecordFormats.KeyParameter,
             RecordFormats.ValueParameter,
-            new ApiAnswer(StatusCodes.Status200OK, Json, "The resource.").Of<PartitionRecords>()
+            new ApiAnswer(
+                StatusCodes.Status200OK,
+                Json,
+                $"The page. With `Accept: {BatchPages.MediaType}`, its committed record batches as Kafka has them. They can contain "
+                    + $"offsets before `offset`, and from `{BatchPages.NextOffsetHeader}` on, which you must skip."
+            ).Of<PartitionRecords>()
         );
         routes.MapModel(
             "DELETE",

@@ -50,6 +50,7 @@ internal static class ClusterWorkloads
     [
         Produce("64k", "64 KiB batches", "MB", partitions: 1, 64 * 1024, inFlight: 5),
         Produce("1m", "1 MB batches", "MB", partitions: 1, 1_000_000, inFlight: 5),
+        Produce("six", "Six partitions, 16 KiB batches", "MB", partitions: 6, 16 * 1024, inFlight: 5, connections: 1),
         Produce("lone", "One small batch in flight", "requests", partitions: 1, batchBytes: 0, inFlight: 1),
         Produce("wide", "48 partitions, 1 KiB batches", "MB", partitions: 48, 1024, inFlight: 5),
         new("backlog", "Cached backlog", "MB", server => server.Kafka is null ? null : PrepareBacklog(server, "backlog", isCold: false)),
@@ -72,8 +73,15 @@ internal static class ClusterWorkloads
     ];
 
     // Like the Java client: one connection per leader, and in each request a batch for all of that leader's partitions.
-    private static ClusterWorkload Produce(string name, string row, string unit, int partitions, int batchBytes, int inFlight) =>
-        new(name, row, unit, server =>
+    private static ClusterWorkload Produce(
+        string name,
+        string row,
+        string unit,
+        int partitions,
+        int batchBytes,
+        int inFlight,
+        int connections = BenchmarkCluster.NodeCount
+    ) => new(name, row, unit, server =>
         {
             if ((server.Kafka ?? (partitions == 1 ? server.Bare : null)) is not { } only)
             {
@@ -96,12 +104,11 @@ internal static class ClusterWorkloads
                 }
             });
 
-            // A single silo gets as many connections as a cluster.
+            // By default, a single silo gets as many connections as a cluster.
             (string Endpoint, ProduceFrame Frame)[] FindLeaders() =>
                 [
                     .. from partition in Enumerable.Range(0, partitions)
-                    group partition by server.Cluster?.Describe(name)[partition].LeaderId
-                        ?? (partition % BenchmarkCluster.NodeCount) into led
+                    group partition by server.Cluster?.Describe(name)[partition].LeaderId ?? (partition % connections) into led
                     select (server.Cluster?.EndpointOf(led.Key) ?? only, new ProduceFrame(name, ProduceFrame.Batch(batchBytes), [.. led])),
                 ];
 

@@ -10,7 +10,7 @@ internal sealed class Contenders : IAsyncDisposable
 {
     public const string Usage =
         "SILO for three silos, tls:SILO for the same with TLS between them, 'bare' for the machine's limit, 'zookeeper' or 'kafka'. "
-        + "one:SILO, one:bare and one:kafka are single servers. SILO can also be a published 'streamcoord'.";
+        + "one:SILO, one:bare, one:zookeeper and one:kafka are single servers. SILO can also be a published 'streamcoord'.";
 
     private readonly Stack<object> _owned = new();
     private readonly TemporaryDirectory _files;
@@ -41,7 +41,8 @@ internal sealed class Contenders : IAsyncDisposable
             {
                 ["bare"] => StartBare(BenchmarkCluster.NodeCount),
                 ["one", "bare"] => StartBare(1),
-                ["zookeeper"] => await Own(new ZooKeeperEnsemble()).StartAsync("ZooKeeper"),
+                ["zookeeper"] => await Own(new ZooKeeperEnsemble(BenchmarkCluster.NodeCount)).StartAsync("ZooKeeper"),
+                ["one", "zookeeper"] => await Own(new ZooKeeperEnsemble(1)).StartAsync("ZooKeeper"),
                 ["kafka"] => await Own(new KafkaBrokers(BenchmarkCluster.NodeCount, KeyStorePath)).StartAsync("Kafka"),
                 ["one", "kafka"] => await Own(new KafkaBrokers(1, KeyStorePath)).StartAsync("Kafka"),
                 ["one", string assembly] => await StartSiloAsync(assembly),

@@ -6,15 +6,15 @@ using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Cluster;
 
-/// <summary>Three servers of Debian's ZooKeeper. Owns their processes.</summary>
+/// <summary>Servers of Debian's ZooKeeper. Owns their processes.</summary>
 internal sealed class ZooKeeperEnsemble : IDisposable
 {
     private readonly ServerProcess[] _servers;
 
-    public ZooKeeperEnsemble()
+    public ZooKeeperEnsemble(int count)
     {
         IEnumerable<string> members = QuorumAddresses
-            .ChoosePorts(6)
+            .ChoosePorts(2 * count)
             .Chunk(2)
             .Select((ports, i) => $"server.{i + 1}=127.0.0.1:{ports[0]}:{ports[1]}");
         string start = $$"""
@@ -22,17 +22,20 @@ internal sealed class ZooKeeperEnsemble : IDisposable
                 initLimit=10 syncLimit=5 {{string.Join(' ', members)}} >{data}/zoo.cfg
             exec java -Xmx1g -cp /usr/share/java/zookeeper.jar org.apache.zookeeper.server.quorum.QuorumPeerMain {data}/zoo.cfg
             """;
-        _servers = [.. Enumerable.Range(1, 3).Select(id => new ServerProcess($"echo {id} >{{data}}/myid; {start}", "ZooKeeper"))];
+        _servers = [.. Enumerable.Range(1, count).Select(id => new ServerProcess($"echo {id} >{{data}}/myid; {start}", "ZooKeeper"))];
     }
 
     public async Task<Contender> StartAsync(string name)
     {
         Array.ForEach(_servers, server => server.Start(endpoint => Reports(endpoint, "")));
         await Poll.UntilAsync(() => _servers.All(server => Reports(server.Endpoint, "Mode: ")));
-        return new Contender(name, [.. _servers.SelectMany(server => server.Tree.Ids())])
+        return new Contender(name, [.. _servers.SelectMany(server => server.Tree.Ids())], _servers.Length)
         {
             ZooKeeper = LeaderFirst(_servers.Select(server => server.Endpoint)),
-            MakeFollowerAsync = () => Task.FromResult(_servers.First(server => Reports(server.Endpoint, "Mode: follower")).Tree.Ids()[^1]),
+            MakeFollowerAsync =
+                _servers.Length == 1
+                    ? null
+                    : () => Task.FromResult(_servers.First(server => Reports(server.Endpoint, "Mode: follower")).Tree.Ids()[^1]),
         };
     }
 

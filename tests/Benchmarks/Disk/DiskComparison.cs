@@ -108,7 +108,11 @@ internal sealed class DiskComparison(string[] volumes, int seconds, int warmUpSe
         );
         BareDisk.FlushAll();
 
-        (long writtenBefore, int epochsBefore, var clock) = (server.ReadWrittenBytes(), SumEpochs(server, load), Stopwatch.StartNew());
+        (long writtenBefore, int epochsBefore, var clock) = (
+            BareDisk.ReadWrittenBytes(server.DataDirectory),
+            SumEpochs(server, load),
+            Stopwatch.StartNew()
+        );
         Task<double> bulkRate = OnThread(() => bulk.Run(Limit.FromNow(TimeSpan.FromSeconds(seconds))) / clock.Elapsed.TotalSeconds);
         Task<(Latencies Latencies, int Disconnections)>? znodes = WriteZNodes(server, seconds);
         Report("records", clients.Measure(rate, rate * seconds));
@@ -120,7 +124,10 @@ internal sealed class DiskComparison(string[] volumes, int seconds, int warmUpSe
         if (load.Bulk == BulkKind.None)
         {
             BareDisk.FlushAll();
-            Add("written ÷ sent", (server.ReadWrittenBytes() - writtenBefore) / ((double)rate * seconds * SteadyLoad.RecordBytes));
+            Add(
+                "written ÷ sent",
+                (BareDisk.ReadWrittenBytes(server.DataDirectory) - writtenBefore) / ((double)rate * seconds * SteadyLoad.RecordBytes)
+            );
         }
         else
         {

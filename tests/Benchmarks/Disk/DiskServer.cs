@@ -1,4 +1,3 @@
-using System.Globalization;
 using StreamCoord.Benchmarks.Cluster;
 using StreamCoord.Benchmarks.Kafka;
 using StreamCoord.Benchmarks.Machine;
@@ -75,20 +74,6 @@ internal sealed class DiskServer(string[] volumes) : IAsyncDisposable
 
     public KafkaLink ConnectToLeader(string topic, int partition) =>
         new(_cluster?.EndpointOf(Math.Max(Describe(topic)[partition].LeaderId, 1)) ?? Kafka);
-
-    /// <summary>The bytes that the first volume's device has written.</summary>
-    public long ReadWrittenBytes()
-    {
-        const int DeviceField = 2;
-        const int PathField = 4;
-        const int WrittenSectorsField = 6;
-        string device = File.ReadLines("/proc/self/mountinfo")
-            .Select(line => line.Split(' '))
-            .Where(mount => DataDirectory.StartsWith($"{mount[PathField].TrimEnd('/')}/", StringComparison.Ordinal))
-            .MaxBy(mount => mount[PathField].Length)![DeviceField];
-        string[] counters = File.ReadAllText($"/sys/dev/block/{device}/stat").Split(' ', StringSplitOptions.RemoveEmptyEntries);
-        return 512 * long.Parse(counters[WrittenSectorsField], CultureInfo.InvariantCulture);
-    }
 
     public async ValueTask DisposeAsync()
     {

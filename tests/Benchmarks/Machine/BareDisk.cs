@@ -1,5 +1,6 @@
 using System.ComponentModel;
 using System.Diagnostics;
+using System.Globalization;
 using System.Runtime.InteropServices;
 using Microsoft.Win32.SafeHandles;
 using StreamCoord.Benchmarks.Measuring;
@@ -25,6 +26,20 @@ internal static partial class BareDisk
             latencies.Add(Stopwatch.GetElapsedTime(started));
         }
         return latencies;
+    }
+
+    /// <summary>The bytes that a directory's device has written.</summary>
+    public static long ReadWrittenBytes(string directory)
+    {
+        const int DeviceField = 2;
+        const int PathField = 4;
+        const int WrittenSectorsField = 6;
+        string device = File.ReadLines("/proc/self/mountinfo")
+            .Select(line => line.Split(' '))
+            .Where(mount => $"{directory}/".StartsWith($"{mount[PathField].TrimEnd('/')}/", StringComparison.Ordinal))
+            .MaxBy(mount => mount[PathField].Length)![DeviceField];
+        string[] counters = File.ReadAllText($"/sys/dev/block/{device}/stat").Split(' ', StringSplitOptions.RemoveEmptyEntries);
+        return 512 * long.Parse(counters[WrittenSectorsField], CultureInfo.InvariantCulture);
     }
 
     public static void Flush(SafeFileHandle file)

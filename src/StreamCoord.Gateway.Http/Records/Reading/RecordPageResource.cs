@@ -1,6 +1,9 @@
+using System.Buffers;
 using System.Globalization;
+using StreamCoord.Api.Models;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
+using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
 
@@ -11,6 +14,7 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
     private const int MaxBytesDefault = 1024 * 1024;
     private const int MaxBytesLimit = 16 * 1024 * 1024;
     private const int MaxWaitMsLimit = 30_000;
+    private const int PieceBytes = 64 * 1024;
 
     private readonly MeteredReads _records = new(reads, memory);
 
@@ -40,6 +44,11 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
         {
             RequestException.Throw(GatewayErrors.Of(ErrorCode.CorruptMessage, $"The records from offset {from} cannot be read: {damage}"));
         }
+        if (context.Request.Headers.Accept == BatchPages.MediaType)
+        {
+            await WriteBatchesAsync(context, from, found.Reply, isolation);
+            return;
+        }
         context.Response.ContentType = "application/json";
         using var page = new RecordPage(
             partition,
@@ -52,6 +61,50 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
             TopicDecoder.IfRequested(context, topic)
         );
         await page.WriteAsync(context.RequestAborted);
+    }
+
+    private async Task WriteBatchesAsync(HttpContext context, Offset next, FetchReply reply, IsolationLevel isolation)
+    {
+        if (isolation != IsolationLevel.ReadCommitted || RecordDecoder.IfRequested(context) is not null)
+        {
+            RequestException.Throw(
+                GatewayErrors.InvalidRequest("Batches cannot be decoded or marked as uncommitted. Accept JSON for that.")
+            );
+        }
+        var outcomes = new TransactionOutcomes(reply, isolation);
+        List<ReadOnlyMemory<byte>> shown = [];
+        for (
+            ReadOnlyMemory<byte> rest = reply.Data.Bytes;
+            BatchHeader.TryRead(rest.Span, out BatchHeader header);
+            rest = rest[header.SizeBytes..]
+        )
+        {
+            if (outcomes.Shows(header, rest.Span[..header.SizeBytes]))
+            {
+                shown.Add(rest[..header.SizeBytes]);
+            }
+            next = Offset.Max(next, Offset.Min(header.NextOffset, reply.HighWatermark));
+        }
+        context.Response.ContentType = BatchPages.MediaType;
+        context.Response.ContentLength = shown.Sum(batch => batch.Length);
+        context.Response.Headers[BatchPages.NextOffsetHeader] = next.ToString();
+        context.Response.Headers[BatchPages.TopicIdHeader] = reply.TopicId?.ToString();
+        // A large batch is sent in pieces, so that it is not held twice.
+        int unsentBytes = 0;
+        foreach (ReadOnlyMemory<byte> batch in shown)
+        {
+            for (int at = 0; at < batch.Length; at += PieceBytes)
+            {
+                ReadOnlyMemory<byte> piece = batch[at..Math.Min(batch.Length, at + PieceBytes)];
+                context.Response.BodyWriter.Write(piece.Span);
+                if ((unsentBytes += piece.Length) >= PieceBytes)
+                {
+                    unsentBytes = 0;
+                    await memory.SendAsync(context.Response.BodyWriter, time, context.RequestAborted);
+                }
+            }
+        }
+        await memory.SendAsync(context.Response.BodyWriter, time, context.RequestAborted);
     }
 
     private async Task<Offset> FindStartAsync(TopicPartition partition, string text, IsolationLevel isolation, CancellationToken stop)

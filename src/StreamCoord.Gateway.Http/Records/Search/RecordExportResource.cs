@@ -1,10 +1,13 @@
 using System.Text.Json;
+using StreamCoord.Records;
 
 namespace StreamCoord.Gateway.Http.Records;
 
 /// <summary><c>GET /v1/records:export</c>. A failure aborts the response, so that a partial file is not taken for a whole one.</summary>
 internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots, TimeProvider time)
 {
+    private const int SmallBytes = 16 * 1024;
+
     public async Task GetAsync(HttpContext context)
     {
         string format = RequestParameters.Choice(context, "format", "ndjson", "csv");
@@ -62,25 +65,38 @@ internal sealed class RecordExportResource(RecordScans scans, StreamSlots slots,
         };
         while (!scan.IsComplete)
         {
-            await scan.StepAsync(async record =>
+            // A step stays within one partition.
+            (string topic, int partition) = scan.Partition;
+            TopicDecoder? topicDecoder = decoder is null ? null : new(decoder, topic);
+            int partitionCount = scan.PartitionCounts[topic];
+            await scan.StepAsync(record =>
+                decoder is null && record.SizeBytes < SmallBytes && download.Buffer.WrittenBytes < Download.PieceBytes
+                    ? WriteSmall(record)
+                    : WriteAsync(record)
+            );
+
+            ValueTask<bool> WriteSmall(in RecordSlice record)
             {
-                string topic = scan.Partition.Topic;
+                RecordJson.Write(writer, partition, record, null, scan.Transaction, (topic, partitionCount));
+                EndLine();
+                return new(true);
+            }
+
+            async ValueTask<bool> WriteAsync(RecordSlice record)
+            {
                 await (decoder?.PrepareAsync(topic, record) ?? Task.CompletedTask);
-                await RecordJson.WriteAsync(
-                    writer,
-                    scan.Partition.Partition,
-                    record,
-                    sendAsync,
-                    topic,
-                    decoder is null ? null : new(decoder, topic),
-                    scan.Transaction,
-                    scan.PartitionCounts[topic]
-                );
-                await sendAsync();
-                writer.Reset();
-                download.Buffer.Write("\n"u8);
+                await RecordJson.WriteAsync(writer, partition, record, sendAsync, topic, topicDecoder, scan.Transaction, partitionCount);
+                EndLine();
+                await download.SendIfLargeAsync();
                 return true;
-            });
+            }
+        }
+
+        void EndLine()
+        {
+            writer.Flush();
+            writer.Reset();
+            download.Buffer.Write("\n"u8);
         }
     }
 }
