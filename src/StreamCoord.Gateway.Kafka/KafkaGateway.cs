@@ -40,10 +40,6 @@ public static class KafkaGateway
         services.AddSingleton(listener);
         services.AddSingleton(topics);
         services.TryAddSingleton<ClientQuotas>();
-        // Kestrel adds its own transport only if there is none, and prefers the last one that can bind an endpoint.
-        services.TryAddSingleton<IConnectionListenerFactory, SocketTransportFactory>();
-        services.AddSingleton<PolledTransport>();
-        services.AddSingleton<IConnectionListenerFactory>(provider => provider.GetRequiredService<PolledTransport>());
         services.AddSingleton<ConnectionCounts>();
         services.AddSingleton<ConnectionGate>();
         services.AddSingleton<KafkaSecurity>();
@@ -157,7 +153,7 @@ public static class KafkaGateway
         // These are not HTTP connections, so a client may offer any ALPN protocol.
         listen.Protocols = HttpProtocols.None;
         IServiceProvider services = listen.ApplicationServices;
-        services.GetRequiredService<PolledTransport>().Claim(listen.EndPoint);
+
         ConnectionGate gate = services.GetRequiredService<ConnectionGate>();
         listen.Use(next => connection => gate.PassAsync(connection, next));
         encrypt(listen);

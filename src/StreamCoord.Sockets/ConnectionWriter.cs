@@ -8,12 +8,9 @@ namespace StreamCoord.Sockets;
 /// peer's calls on it time out. .NET's own stream writer throws if it is cancelled after completion. On completion it also sends again what
 /// a failed or cancelled flush has left, although the peer may have received a part of it.
 /// </remarks>
-internal sealed class ConnectionWriter(Stream stream) : PipeWriter
+internal sealed class ConnectionWriter(Stream stream, int bufferBytes) : PipeWriter
 {
-    // Holds a whole replication call. Orleans copies what does not fit a second time.
-    private static readonly StreamPipeWriterOptions Options = new(minimumBufferSize: 512 * 1024, leaveOpen: true);
-
-    private readonly PipeWriter _writer = Create(stream, Options);
+    private readonly PipeWriter _writer = Create(stream, new StreamPipeWriterOptions(minimumBufferSize: bufferBytes, leaveOpen: true));
 
     public override bool CanGetUnflushedBytes => _writer.CanGetUnflushedBytes;
 

@@ -26,6 +26,9 @@ internal sealed class NetworkThreads(string name, int threadCount, int standbyCo
     /// <summary>False where there is no epoll. Connections then use the thread pool.</summary>
     public static bool IsSupported => OperatingSystem.IsLinux();
 
+    /// <summary>The buffer that a connection's pipe holds while it has bytes. The default holds a whole replication call.</summary>
+    public int WriteBufferBytes { get; init; } = 512 * 1024;
+
     /// <summary>Returns a stream that owns a connected socket. The socket must not have been used asynchronously.</summary>
     public NetworkStream Adopt(Socket socket)
     {

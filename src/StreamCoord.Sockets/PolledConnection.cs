@@ -22,7 +22,7 @@ internal sealed class PolledConnection : DefaultConnectionContext, IDuplexPipe
         socket.NoDelay = true;
         (LocalEndPoint, RemoteEndPoint) = (socket.LocalEndPoint, socket.RemoteEndPoint);
         (Stream, Transport, ConnectionClosed) = (threads.Adopt(socket), this, _aborted.Token);
-        (Input, Output) = (PipeReader.Create(Stream, Reads), new ConnectionWriter(Stream));
+        (Input, Output) = (PipeReader.Create(Stream, Reads), new ConnectionWriter(Stream, threads.WriteBufferBytes));
     }
 
     public NetworkStream Stream { get; }

@@ -32,6 +32,15 @@ internal interface ICoordinationConnection : IAsyncDisposable
     void AddWatch(long tag, string path, WatchKinds kind);
 
     /// <summary>
+    /// Keeps the sink's calls back while the caller submits requests. If it returns true, the caller must call <see cref="Release"/> before
+    /// it waits for anything.
+    /// </summary>
+    bool TryHold();
+
+    /// <summary>Calls the sink on this thread with whatever is ready.</summary>
+    void Release();
+
+    /// <summary>
     /// Removes watches of this connection from a path; <see cref="ZNodeError.NoWatcher"/> when it has none of these kinds there.
     /// </summary>
     void RemoveWatches(long tag, string path, WatchKinds kinds);

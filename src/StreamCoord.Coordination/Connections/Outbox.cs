@@ -68,6 +68,21 @@ public sealed class Outbox
         _eventsMax = Math.Max(eventsMax, _paced?.EventsMax ?? 0);
     }
 
+    /// <summary>
+    /// Keeps output back, so that the caller can send it without a change of threads. Returns false if a drain is running. Otherwise the
+    /// caller must call <see cref="Release"/> before it waits for anything.
+    /// </summary>
+    public bool TryHold()
+    {
+        lock (_gate)
+        {
+            return TryStartDrain();
+        }
+    }
+
+    /// <summary>Ends <see cref="TryHold"/>, and delivers on this thread whatever is ready.</summary>
+    public void Release() => Drain();
+
     /// <summary>Reserves the next response slot. Must be called in request order.</summary>
     /// <param name="tag">Returned with the response.</param>
     public OutboxSlot Begin(long tag)

@@ -9,6 +9,7 @@ namespace StreamCoord.Gateway.ZooKeeper.Connections;
 internal sealed class RequestDispatcher(ICoordination coordination, ZNodeCaller caller, ReplyWriter writer) : IAsyncDisposable
 {
     private readonly ICoordinationConnection _connection = coordination.Connect(caller, writer);
+    private bool _isHolding;
 
     /// <summary>The client's session and authenticated identities.</summary>
     public ZNodeCaller Caller => _connection.Caller;
@@ -33,6 +34,19 @@ internal sealed class RequestDispatcher(ICoordination coordination, ZNodeCaller 
 
     /// <inheritdoc/>
     public ValueTask DisposeAsync() => _connection.DisposeAsync();
+
+    /// <summary>Collects the replies to the next requests, until <see cref="SendReplies"/>.</summary>
+    public void HoldReplies() => _isHolding = _isHolding || _connection.TryHold();
+
+    /// <summary>Sends the replies that are ready, in one write and on this thread. Call it before waiting for anything.</summary>
+    public void SendReplies()
+    {
+        if (_isHolding)
+        {
+            _isHolding = false;
+            _connection.Release();
+        }
+    }
 
     /// <summary>Submits an operation.</summary>
     /// <param name="ticket">The request.</param>

@@ -37,7 +37,12 @@ internal sealed partial class RequestReader(
                     !line.IsEnding && FrameCutter.TryCut(ref bytes, services.Options.JuteMaxBufferBytes, out ReadOnlySequence<byte> frame)
                 )
                 {
-                    await window.WaitForRoomAsync().WaitAsync(stop);
+                    if (window.WaitForRoomAsync() is { IsCompleted: false } room)
+                    {
+                        line.SendReplies();
+                        await room.WaitAsync(stop);
+                    }
+                    line.HoldReplies();
                     if (begunBytes == 0 && LargeMessages.IsLarge((int)frame.Length))
                     {
                         begunBytes = (int)frame.Length;
@@ -50,6 +55,7 @@ internal sealed partial class RequestReader(
                     if (line.Unsubmitted is { } login)
                     {
                         line.Unsubmitted = null;
+                        line.SendReplies();
                         await login;
                     }
                 }
@@ -58,6 +64,7 @@ internal sealed partial class RequestReader(
                     statistics.Received(count);
                     services.Coordination.Touch(line.Caller.Session);
                 }
+                line.SendReplies();
                 if (
                     begunBytes == 0
                     && !line.IsEnding
@@ -75,6 +82,7 @@ internal sealed partial class RequestReader(
         }
         finally
         {
+            line.SendReplies();
             services.Large.Return(begunBytes);
         }
     }

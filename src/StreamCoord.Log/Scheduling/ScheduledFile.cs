@@ -38,6 +38,9 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
     // The end of the last write. Only a hint; any thread.
     private long _writtenTo;
 
+    // The time of the uncached writes since the last flush, which have done most of its work.
+    private TimeSpan _writeTime;
+
     // Set atomically by the first Dispose.
     private bool _isClosed;
 
@@ -105,6 +108,14 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
         } while (at < bytes.Length);
     }
 
+    public void WriteUncached(ReadOnlySpan<byte> pages, long position)
+    {
+        TimeSpan started = scheduler.Now;
+        file.WriteUncached(pages, position);
+        _writeTime += scheduler.Now - started;
+        NoteWritten(position, pages.Length);
+    }
+
     public void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position)
     {
         long sizeBytes = 0;
@@ -150,7 +161,7 @@ internal sealed class ScheduledFile(ILogFile file, FileKind kind, DiskScheduler 
             }
         }
         long restBytes = unflushed.Take().SizeBytes;
-        TimeSpan started = scheduler.Now;
+        (TimeSpan started, _writeTime) = (scheduler.Now - _writeTime, TimeSpan.Zero);
         file.Flush();
         if (unflushedBytes > 0)
         {

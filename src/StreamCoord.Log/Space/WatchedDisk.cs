@@ -98,14 +98,25 @@ internal sealed class WatchedDisk(ILogDisk disk, DiskSpace space, DiskStalls sta
 
         public int SendTo(SafeSocketHandle socket, long position, int sizeBytes) => file.SendTo(socket, position, sizeBytes);
 
-        public void Write(ReadOnlySpan<byte> bytes, long position)
+        public void Write(ReadOnlySpan<byte> bytes, long position) => Write(bytes, position, isCached: true);
+
+        public void WriteUncached(ReadOnlySpan<byte> pages, long position) => Write(pages, position, isCached: false);
+
+        private void Write(ReadOnlySpan<byte> bytes, long position, bool isCached)
         {
             using DiskStalls.Write running = stalls.Begin();
             while (true)
             {
                 try
                 {
-                    file.Write(bytes, position);
+                    if (isCached)
+                    {
+                        file.Write(bytes, position);
+                    }
+                    else
+                    {
+                        file.WriteUncached(bytes, position);
+                    }
                     break;
                 }
                 catch (IOException failure) when (IsRepeatable(failure, space)) { }

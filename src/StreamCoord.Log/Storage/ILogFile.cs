@@ -38,6 +38,12 @@ public interface ILogFile : IDisposable
     /// <summary>Writes all bytes or throws; after a throw any part of them may have been written.</summary>
     void Write(ReadOnlySpan<byte> bytes, long position);
 
+    /// <summary>
+    /// Like <see cref="Write(ReadOnlySpan{byte}, long)"/>, but bypasses the page cache where it can. That needs whole pages, in memory and
+    /// in the file. It still needs a flush. No other call of this file may run meanwhile.
+    /// </summary>
+    void WriteUncached(ReadOnlySpan<byte> pages, long position) => Write(pages, position);
+
     /// <summary>Writes all buffers one after another or throws; after a throw any part of them may have been written.</summary>
     void Write(IReadOnlyList<ReadOnlyMemory<byte>> buffers, long position);
 

@@ -319,6 +319,8 @@ public sealed class PhysicalDisk : ILogDisk
     // Overlayfs keeps a file's pages in the file below it. Of the calls on pages, only those on a mapping reach that file.
     private sealed class PhysicalFile(PhysicalDisk disk, SafeFileHandle handle, bool isOverlaid) : ILogFile, IFilePages
     {
+        private bool _writesDirectly = disk.UsesLinuxCalls && Environment.Is64BitProcess;
+
         public IFilePages? Pages => disk.UsesLinuxCalls && Environment.Is64BitProcess ? this : null;
 
         public long LengthBytes => RandomAccess.GetLength(handle);
@@ -392,6 +394,16 @@ public sealed class PhysicalDisk : ILogDisk
             catch (ArgumentOutOfRangeException exception)
             {
                 throw DiskErrors.BeyondFileSizeLimit(exception);
+            }
+        }
+
+        // Not every file system has direct I/O. If the disk itself has failed, the ordinary write or its flush reports that.
+        public void WriteUncached(ReadOnlySpan<byte> pages, long position)
+        {
+            _writesDirectly = _writesDirectly && Posix.TryWriteDirectly(handle, pages, position);
+            if (!_writesDirectly)
+            {
+                Write(pages, position);
             }
         }
 

@@ -17,6 +17,7 @@ internal static partial class Posix
     private const int RandomAdvice = 1;
     private const int WriteAndWaitFlags = 7;
     private const int DontNeedAdvice = 4;
+    private const int SetFlagsCommand = 4;
     private const int MacFullFlush = 51;
     private const int InvalidArgumentError = 22;
     private const int UnknownControlError = 25;
@@ -28,7 +29,22 @@ internal static partial class Posix
     private const long OverlayType = 0x794c7630;
 
     private static readonly bool HasCacheStat = Environment.OSVersion.Version >= new Version(6, 5);
+    private static readonly int DirectFlag = RuntimeInformation.ProcessArchitecture == Architecture.Arm64 ? 0x10000 : 0x4000;
     private static readonly int OpenFilesResource = OperatingSystem.IsLinux() ? 7 : 8;
+
+    /// <summary>Writes with O_DIRECT, on Linux. Returns false if any of the bytes may not have been written.</summary>
+    public static bool TryWriteDirectly(SafeFileHandle handle, ReadOnlySpan<byte> pages, long position)
+    {
+        if (
+            RuntimeInformation.ProcessArchitecture is not (Architecture.X64 or Architecture.Arm64)
+            || Control(handle, SetFlagsCommand, DirectFlag) != 0
+        )
+        {
+            return false;
+        }
+        bool isWritten = WriteAt(handle, pages, pages.Length, position) == pages.Length;
+        return Control(handle, SetFlagsCommand, 0) == 0 ? isWritten : throw LastError("fcntl");
+    }
 
     public static SafeFileHandle OpenDirectory(string path)
     {
@@ -211,6 +227,12 @@ internal static partial class Posix
 
     [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
     private static partial int Control(SafeFileHandle handle, int command);
+
+    [LibraryImport("libc", EntryPoint = "fcntl", SetLastError = true)]
+    private static partial int Control(SafeFileHandle handle, int command, int argument);
+
+    [LibraryImport("libc", EntryPoint = "pwrite")]
+    private static partial nint WriteAt(SafeFileHandle handle, ReadOnlySpan<byte> bytes, nint sizeBytes, long position);
 
     [LibraryImport("libc", EntryPoint = "fdatasync", SetLastError = true)]
     private static partial int Fdatasync(SafeFileHandle handle);

@@ -15,7 +15,7 @@ internal readonly record struct WalEntry(long Position, long WalPosition, int Si
 /// The entries that one flush of the write-ahead log makes durable. Not thread-safe. Layout: docs/internals/log-files.md.
 /// </summary>
 /// <param name="buffer">Holds the block while it is built, and limits its size. Has a whole number of pages.</param>
-internal sealed class WalBlock(byte[] buffer)
+internal sealed class WalBlock(Memory<byte> buffer)
 {
     public const int HeaderSizeBytes = 24;
     public const int SizeBytesMax = 1024 * 1024;
@@ -82,7 +82,7 @@ internal sealed class WalBlock(byte[] buffer)
         {
             return false;
         }
-        Span<byte> entry = buffer.AsSpan(SizeBytes, entryBytes);
+        Span<byte> entry = buffer.Span.Slice(SizeBytes, entryBytes);
         if (!(mayBlock ? TryRead(file, entry[^sizeBytes..], position) : file.TryReadCached(entry[^sizeBytes..], position)))
         {
             return false;
@@ -97,14 +97,14 @@ internal sealed class WalBlock(byte[] buffer)
     /// <summary>Completes the header and returns the block's bytes, with zeros up to the end of its last page.</summary>
     public ReadOnlySpan<byte> Seal(long generation)
     {
-        Span<byte> block = buffer.AsSpan(0, SizeBytes);
+        Span<byte> block = buffer.Span[..SizeBytes];
         BinaryPrimitives.WriteUInt32BigEndian(block, Kind);
         BinaryPrimitives.WriteInt32BigEndian(block[VersionAt..], Version);
         BinaryPrimitives.WriteInt32BigEndian(block[SizeAt..], SizeBytes);
         BinaryPrimitives.WriteInt64BigEndian(block[GenerationAt..], generation);
         BinaryPrimitives.WriteUInt32BigEndian(block[CrcAt..], Crc32C.Compute(block[SizeAt..]));
         // To write a part of a page that is no longer cached, the kernel would first read it from the disk.
-        Span<byte> pages = buffer.AsSpan(0, WalFile.Pad(SizeBytes));
+        Span<byte> pages = buffer.Span[..WalFile.Pad(SizeBytes)];
         pages[SizeBytes..].Clear();
         return pages;
     }

@@ -1,3 +1,4 @@
+using System.Runtime.InteropServices;
 using System.Security.Cryptography;
 using StreamCoord.Log.Storage;
 
@@ -31,6 +32,13 @@ internal sealed class WalFile : IDisposable
     /// <summary>True if <see cref="Read"/> met corruption, as opposed to a torn last block.</summary>
     public bool IsDamaged { get; private set; }
 
+    /// <summary>Returns memory that starts at a page, as a write that bypasses the page cache needs it.</summary>
+    public static Memory<byte> AllocatePages(int sizeBytes)
+    {
+        byte[] bytes = GC.AllocateUninitializedArray<byte>(sizeBytes + PageBytes, pinned: true);
+        return bytes.AsMemory((int)(-Marshal.UnsafeAddrOfPinnedArrayElement(bytes, 0) & (PageBytes - 1)), sizeBytes);
+    }
+
     public static int Pad(int sizeBytes) => (sizeBytes + PageBytes - 1) / PageBytes * PageBytes;
 
     /// <summary>Adds space at the end; durable on return. After a failure, the next call must be <see cref="Reset"/>.</summary>
@@ -57,14 +65,14 @@ internal sealed class WalFile : IDisposable
         // The second copy stands in if the first is torn or corrupt. If it is still the old one, so are the entries, which is harmless.
         _file.Write(new WalBlock(new byte[PageBytes]).Seal(_generation), position: 0);
         _position = PageBytes;
-        Append(new WalBlock(new byte[PageBytes]));
+        Append(new WalBlock(AllocatePages(PageBytes)));
     }
 
     /// <summary>Writes a block; durable on return. After a failure, the next call must be <see cref="Reset"/>.</summary>
     public void Append(WalBlock block)
     {
         Invariant.Holds(Pad(block.SizeBytes) <= FreeBytes);
-        _file.Write(block.Seal(_generation), _position);
+        _file.WriteUncached(block.Seal(_generation), _position);
         _file.Flush();
         _position += Pad(block.SizeBytes);
     }

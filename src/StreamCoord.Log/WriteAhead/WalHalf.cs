@@ -6,7 +6,7 @@ namespace StreamCoord.Log.WriteAhead;
 /// </summary>
 internal sealed class WalHalf(int index, WalFile file)
 {
-    private readonly byte[][] _buffers = [new byte[WalBlock.SizeBytesMax], new byte[WalBlock.SizeBytesMax]];
+    private readonly Memory<byte>[] _buffers = [WalFile.AllocatePages(WalBlock.SizeBytesMax), WalFile.AllocatePages(WalBlock.SizeBytesMax)];
 
     /// <summary>0 or 1.</summary>
     public int Index => index;

@@ -20,7 +20,7 @@ internal readonly record struct WalCommit(WalWriter Writer, WalBlock Block, long
 /// <param name="file">An empty log, which only this writer uses until <see cref="Close"/> returns.</param>
 /// <param name="buffers">Two block buffers, which are used in turn.</param>
 /// <param name="ended">Called once if the log fills up or fails, with the failure. Must not block.</param>
-internal sealed class WalWriter(WalFile file, byte[][] buffers, Action<IOException?> ended)
+internal sealed class WalWriter(WalFile file, Memory<byte>[] buffers, Action<IOException?> ended)
 {
     // Guards all fields and the blocks' IsDurable. A monitor rather than a Lock, because callers wait on it. Not held during a flush.
     private readonly object _gate = new();

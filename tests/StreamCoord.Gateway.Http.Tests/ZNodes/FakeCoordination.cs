@@ -185,6 +185,10 @@ internal sealed class FakeCoordination : ICoordination
     /// <summary>One watch of one path.</summary>
     private sealed class FakeConnection(FakeCoordination owner, ZNodeCaller caller, IConnectionSink sink) : ICoordinationConnection
     {
+        public bool TryHold() => false;
+
+        public void Release() => throw new InvalidOperationException("Nothing is held.");
+
         private string? _path;
         private WatchKinds _kind;
 

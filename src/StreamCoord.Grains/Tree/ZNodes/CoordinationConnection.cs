@@ -98,6 +98,16 @@ internal sealed class CoordinationConnection : ICoordinationConnection, IWatcher
     }
 
     /// <inheritdoc/>
+    public bool TryHold() => _outbox.TryHold();
+
+    /// <inheritdoc/>
+    public void Release()
+    {
+        BreakIfLapsed();
+        _outbox.Release();
+    }
+
+    /// <inheritdoc/>
     public void Notify(WatchEvent watchEvent)
     {
         if (!IsHidden(watchEvent.Path))

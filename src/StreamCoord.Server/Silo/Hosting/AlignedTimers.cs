@@ -1,12 +1,14 @@
 namespace StreamCoord.Silo.Hosting;
 
 /// <summary>
-/// The system's clock, whose slow periodic timers fire together in steps of 100 ms. Waking the thread pool costs an idle silo more than
-/// what its timers do. Only the first tick is delayed, so periods and timeouts stay as they are. Thread-safe.
+/// The system's clock, whose slow periodic timers fire together: in steps of 100 ms, or at each second if their period has whole seconds.
+/// Waking the thread pool costs an idle silo more than what its timers do. Only the first tick moves, so periods and timeouts stay as they
+/// are. Thread-safe.
 /// </summary>
 internal sealed class AlignedTimers : TimeProvider
 {
     private const int StepMs = 100;
+    private const int SecondMs = 1_000;
 
     private static readonly PunctualClock Punctual = new(System);
 
@@ -32,6 +34,11 @@ internal sealed class AlignedTimers : TimeProvider
     {
         long dueMs = (long)dueTime.TotalMilliseconds;
         bool isSlow = dueMs >= StepMs && period.TotalMilliseconds >= StepMs && dueTime <= TimeSpan.FromDays(1);
+        if (isSlow && dueTime == period && dueMs % SecondMs == 0)
+        {
+            // The nearest second, so that no first tick is more than half a second early or late.
+            return dueTime + TimeSpan.FromMilliseconds((SecondMs / 2) - ((nowMs + (SecondMs / 2)) % SecondMs));
+        }
         return isSlow ? dueTime + TimeSpan.FromMilliseconds((StepMs - ((nowMs + dueMs) % StepMs)) % StepMs) : dueTime;
     }
 

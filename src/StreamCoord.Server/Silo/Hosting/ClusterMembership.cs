@@ -1,6 +1,7 @@
 using System.Globalization;
 using Microsoft.Extensions.Options;
 using Orleans.Configuration;
+using Orleans.Statistics;
 using StreamCoord.Brokers;
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Cluster;
@@ -37,6 +38,8 @@ internal static class ClusterMembership
             silo.UseDevelopmentClustering(endpoints.Silo);
             // Orleans checks its health ten times a second in order to judge other silos. That is a third of an idle silo's CPU time.
             silo.Services.AddKeyedSingleton<TimeProvider>(TimeProviderNames.Membership, new SlowClock());
+            // Orleans also samples its load, on a thread of its own, in order to choose among silos.
+            silo.Services.AddSingleton<IEnvironmentStatisticsProvider, NoLoad>();
             return;
         }
         // Orleans counts the lateness of a timer as a stall of this silo, and ignores missed probes during stalls. With a timer that is
@@ -98,5 +101,10 @@ internal static class ClusterMembership
         membership.IAmAliveTablePublishTimeout = HeartbeatInterval;
         membership.EnableIndirectProbes = true;
         membership.EnableConnectionLivenessCheck = true;
+    }
+
+    private sealed class NoLoad : IEnvironmentStatisticsProvider
+    {
+        public EnvironmentStatistics GetEnvironmentStatistics() => default;
     }
 }

@@ -138,6 +138,8 @@ internal static class SiloApplication
         builder.Services.AddSingleton<IProblemSource>(provider => provider.GetRequiredService<OpenPorts>());
         builder.Services.AddSingleton<IProblemSource>(provider => ActivatorUtilities.CreateInstance<AccessGaps>(provider, options, setup));
         builder.Services.AddSingleton<ISiloSecurity>(provider => provider.GetRequiredService<OpenPorts>());
+        builder.Services.AddSingleton<PolledTransport>();
+        builder.Services.AddSingleton<IConnectionListenerFactory>(provider => provider.GetRequiredService<PolledTransport>());
         builder.Services.AddSingleton<IConnectionListenerFactory, LimitedListener.Factory>();
         setup.Configure(builder);
 
@@ -220,17 +222,21 @@ internal static class SiloApplication
                 RegistryListener.Mark(listen);
             });
         }
+        PolledTransport polled = kestrel.ApplicationServices.GetRequiredService<PolledTransport>();
         foreach (Endpoints.KafkaBinding kafka in endpoints.Kafka)
         {
+            polled.Claim(kafka.Endpoint, PolledTransport.Kafka);
             kestrel.Listen(kafka.Endpoint, listen =>
                 listen.UseKafka(kafka.Describe(), inner => Encrypt(inner, kafka.Security.HasTls(), options.Tls.ClientAuth))
             );
         }
+        polled.Claim(endpoints.ZooKeeper, PolledTransport.ZooKeeper);
         kestrel.Listen(endpoints.ZooKeeper, listen =>
             listen.UseZooKeeper(inner => Encrypt(inner, options.Tls.HasZooKeeperTls, options.Tls.ZooKeeperClientAuth))
         );
         if (endpoints.ZooKeeperSecure is { } zooKeeperSecure)
         {
+            polled.Claim(zooKeeperSecure, PolledTransport.ZooKeeper);
             kestrel.Listen(zooKeeperSecure, listen =>
                 listen.UseZooKeeper(inner => Encrypt(inner, isEncrypted: true, options.Tls.ZooKeeperClientAuth))
             );
