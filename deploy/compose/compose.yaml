@@ -18,8 +18,6 @@ x-environment: &environment
   StreamCoord__Cluster__Nodes: 172.28.5.11,172.28.5.12,172.28.5.13
   StreamCoord__Kafka__ListenerSecurityProtocolMap: INTERNAL:PLAINTEXT,EXTERNAL:PLAINTEXT
   StreamCoord__ZooKeeper__Endpoint: 0.0.0.0:2181
-  # The silos share one machine, so idle threads should sleep instead of spinning.
-  DOTNET_ThreadPool_UnfairSemaphoreSpinLimit: "0"
 
 services:
   silo1:

@@ -58,7 +58,13 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         (_fellIdle, _ungated) = (fellIdle, ungated);
         _dataDirectory = dataDirectory;
         Path = System.IO.Path.Combine(dataDirectory, LogLayout.Root);
-        var io = new LogIo(options.AppendThreads, options.ReadThreads, time, options.StartThreads);
+        int automatic = Math.Clamp(Environment.ProcessorCount, 8, 64);
+        var io = new LogIo(
+            options.AppendThreads < 0 ? automatic : options.AppendThreads,
+            options.ReadThreads < 0 ? automatic : options.ReadThreads,
+            time,
+            options.StartThreads
+        );
         var space = new DiskSpace(disk, dataDirectory, options, logger);
         var stalls = new DiskStalls(dataDirectory, options.StallTimeoutMs, logger);
         Failures = new DiskFailures(dataDirectory, time);

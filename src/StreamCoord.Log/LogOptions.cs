@@ -13,15 +13,15 @@ public sealed class LogOptions
     private static readonly int AutomaticCompactionKeysMax = (int)
         Math.Clamp(GC.GetGCMemoryInfo().TotalAvailableMemoryBytes / 32 / 64, 250_000, 50_000_000);
 
-    /// <summary>The threads that write and flush partitions.</summary>
-    /// <value>8, as Kafka's <c>num.io.threads</c>; flushes are disk-bound.</value>
-    [Option("Log:AppendThreads", min: 1, max: 256)]
-    public int AppendThreads { get; set; } = 8;
+    /// <summary>The threads that write and flush partitions; -1 means one for each core, from 8 to 64.</summary>
+    /// <value>-1. Even a small machine needs 8, because they mostly wait for the disk.</value>
+    [Option("Log:AppendThreads", min: 1, max: 256, MinusOne = "automatic")]
+    public int AppendThreads { get; set; } = -1;
 
-    /// <summary>Maximum concurrent disk reads.</summary>
-    /// <value>8; reads are disk-bound.</value>
-    [Option("Log:ReadThreads", min: 1, max: 256)]
-    public int ReadThreads { get; set; } = 8;
+    /// <summary>Maximum concurrent disk reads; -1 means one for each core, from 8 to 64.</summary>
+    /// <value>-1, as for the threads that write.</value>
+    [Option("Log:ReadThreads", min: 1, max: 256, MinusOne = "automatic")]
+    public int ReadThreads { get; set; } = -1;
 
     /// <summary>Maximum bytes per write of a partition; writes pause when twice as many wait for a flush.</summary>
     /// <value>4 MiB, a few milliseconds of disk time; more only adds latency.</value>

@@ -98,7 +98,8 @@ public sealed class ExactImportTests : IDisposable
                 [
                     (LinesOf(20_000), "The body has 20001 znodes"),
                     (LinesOf(20_000) + "{", "number 20002 cannot be read"),
-                    ("null", "lacks its path"),
+                    ("null", "is null instead of an object"),
+                    ("{}", "'path' is required"),
                     ("""{"path":"/app/"}""", "must not end"),
                     ("""{"path":"/app","owner":7}""", "ephemeral"),
                     ("""{"path":"/app","mzxid":10}""", "newer than 0x9"),

@@ -69,7 +69,8 @@ internal static class GroupRecordSource
                 HttpContent body = ApiClient.Json(new ConsumerCreation(options.Topics, options.From));
                 return new((await call.Gateway.SendAsync(ConsumerApi.Join(group, name), body, stop)).Url);
             }
-            catch (CliException missing) when (missing.Status == HttpStatusCode.NotFound)
+            catch (CliException missing)
+                when (missing.Message.StartsWith(ErrorCode.UnknownTopicOrPartition.WireName(), StringComparison.Ordinal))
             {
                 if (isFirst)
                 {

@@ -28,7 +28,7 @@ internal static class RecordSource
         IAsyncEnumerable<RecordChunk> chunks =
             left() <= 0 ? AsyncEnumerable.Empty<RecordChunk>()
             : options.Group is { } group ? GroupRecordSource.ReadAsync(call, options, group, left, stop)
-            : options.ToEnd ? ReadAheadAsync([ReadToEndAsync(call, options)], stop)
+            : options.ToEnd ? ReadAheadAsync([ReadToEndAsync(call, options, stop)], stop)
             : ReadAheadAsync([.. options.Topics.Select(topic => FollowAsync(call, options, topic))], stop);
         await foreach (RecordChunk chunk in chunks)
         {

@@ -22,6 +22,24 @@ public sealed class OutboxTests
     }
 
     [Fact]
+    public void Held_output_leaves_in_one_flush_on_the_holders_thread()
+    {
+        Assert.Equal((true, false), (_outbox.TryHold(), _outbox.TryHold()));
+        _outbox.Complete(_outbox.Begin(1), Reply(1));
+        _outbox.Event(At(2));
+        _outbox.Complete(_outbox.Begin(2), Reply(2));
+        OutboxSlot open = _outbox.Begin(3);
+        Assert.Empty(_sink.Calls);
+
+        _outbox.Release();
+
+        Assert.Empty(_scheduled);
+        Assert.Equal("R1@1 e2 R2@2 F", _sink.Text);
+        _outbox.Complete(open, Reply(3));
+        Assert.Equal("R1@1 e2 R2@2 F R3@3 F", Drained());
+    }
+
+    [Fact]
     public void Events_wait_for_an_open_request()
     {
         OutboxSlot slot = _outbox.Begin(7);

@@ -1,6 +1,7 @@
 using System.Text;
 using Microsoft.Extensions.Time.Testing;
 using StreamCoord.Grains.Tests.ZNodes.Checking;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Grains.Tests.ZNodes;
@@ -53,9 +54,13 @@ public sealed class SessionLifeTests : IAsyncDisposable
         await Silo.MustAsync(Create("/data"));
         for (int i = 0; i < 10; i++)
         {
+            await PassAsync(TickMs);
+            DateTimeOffset before = await ExpiryOfAsync(touched);
             Silo.Tree.Touch(touched.Session);
             await Silo.MustAsync(new SetDataOperation("/data", new byte[1]), writing);
-            await PassAsync(2 * TickMs);
+            await PassAsync(TickMs);
+            // A background loop reports the heartbeat, and the fake clock must not run ahead of it.
+            await Poll.UntilAsync(async () => await ExpiryOfAsync(touched) > before);
         }
 
         Assert.True((await Silo.RunAsync(new ExistsOperation($"/{touched.Session}"))).IsOk);
@@ -221,6 +226,9 @@ public sealed class SessionLifeTests : IAsyncDisposable
     }
 
     private async Task<int> ChildCountAsync(string path) => (await Silo.MustAsync(new ExistsOperation(path))).Stat!.Value.ChildCount;
+
+    private async Task<DateTimeOffset> ExpiryOfAsync(ZNodeCaller caller) =>
+        (await Silo.Sequencer.ListExpiries()).Single(each => each.Session == caller.Session).ExpiresAt;
 
     // Advances in small steps and lets the silo process each one, because its clock excludes pauses.
     private async Task PassAsync(int milliseconds)

@@ -41,7 +41,7 @@ public sealed class WalTests : IDisposable
     public void ABlock_IsWrittenInWholePages_WithoutOlderBytes(int sizeBytes, int writtenBytes)
     {
         using ILogFile file = Open(Segment, new string('a', sizeBytes));
-        var block = new WalBlock([.. Enumerable.Repeat((byte)'x', 3 * 4096)]);
+        var block = new WalBlock(Enumerable.Repeat((byte)'x', 3 * 4096).ToArray());
         Assert.True(block.TryAdd("0.log", file, 0, sizeBytes));
 
         byte[] written = [.. block.Seal(generation: 1)];
