@@ -40,7 +40,7 @@ public sealed class ConsumeOutputTests(OneSilo silo)
     {
         using var errors = new AwaitedWriter();
         using var output = new StringWriter { NewLine = "\n" };
-        string[] arguments = ["consume", _topic, "-g", _topic, "--from-beginning", "-n", "2"];
+        string[] arguments = ["consume", _topic, "-g", _topic, "-n", "2"];
         Task<int> waiting = Tool.RunUntilAsync(
             [.. arguments, "--url", $"{silo.Silo.Http.BaseAddress}"],
             output,
@@ -57,6 +57,16 @@ public sealed class ConsumeOutputTests(OneSilo silo)
             (await waiting.WaitAsync(RealTime.Limit(seconds: 60), TestContext.Current.CancellationToken), output.ToString())
         );
         Assert.Equal(["c", "d"], (await silo.RunAsync(arguments)).Done().Lines);
+    }
+
+    [Fact]
+    public async Task AMissingTopic_DoesNotHoldUpTheOthersOfAGroup()
+    {
+        (await silo.RunAsync(["produce", _topic], "a\n")).Done();
+
+        ToolResult result = await silo.RunAsync(["consume", $"{_topic}-missing", _topic, "-g", _topic, "--from-beginning", "-n", "1"]);
+
+        Assert.Equal(["a"], result.Done().Lines);
     }
 
     private async Task<byte[]> ConsumeAsync(string flags) =>

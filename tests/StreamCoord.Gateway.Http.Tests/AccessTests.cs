@@ -291,6 +291,33 @@ public sealed class AccessTests : IAsyncLifetime
         (await _host.V2Async("GET", $"{consumer}/records")).V2(404, 40403);
     }
 
+    [Theory]
+    [InlineData(false)]
+    [InlineData(true)]
+    public async Task AWaitingRead_GetsNoRecords_AfterItsPermissionIsRevoked(bool isOfAConsumer)
+    {
+        As("alice:wonder:land");
+        Allow(AclResourceType.Group, "g", AclOperation.Read);
+        Allow("open", AclOperation.Read);
+        string consumer = await _host.ConsumerAsync("g", """{"auto.offset.reset":"earliest"}""");
+        await _host.DoneAsync("POST", $"{consumer}/assignments", """{"partitions":[{"topic":"open","partition":0}]}""");
+        var waits = new TaskCompletionSource(TaskCreationOptions.RunContinuationsAsynchronously);
+        _host.Cluster.Partition("open", 0).AnswerFetch = request =>
+        {
+            _ = request.MaxWaitMs > 0 && waits.TrySetResult();
+            return null;
+        };
+        Task<Answer> reading = isOfAConsumer
+            ? _host.V2Async("GET", $"{consumer}/records?timeout=30000")
+            : _host.GetAsync("/v1/topics/open/partitions/0/records?max_wait_ms=30000");
+        await waits.Task;
+
+        Allow("open", AclOperation.Describe);
+        _host.Cluster.Partition("open", 0).Add("secret");
+
+        Assert.Equal(403, (await reading).Status);
+    }
+
     private void As(string? user) =>
         _host.Client.DefaultRequestHeaders.Authorization = user is null
             ? null

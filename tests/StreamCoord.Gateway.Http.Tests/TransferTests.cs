@@ -139,6 +139,26 @@ public sealed class TransferTests
     }
 
     [Fact]
+    public async Task AQuietStream_Ends_AtItsFirstHeartbeatWithoutThePermission()
+    {
+        await using GatewayHost host = await GatewayHost.StartAsync(_time, GatewayHost.Authorized, ("StreamHeartbeatMs", "1000"));
+        host.Cluster.Create("t");
+        As(host, "alice:wonder:land");
+        Allow(host, AclOperation.Read);
+        using HttpResponseMessage answer = await host.Client.GetAsync(
+            "/v1/topics/t/records:stream",
+            HttpCompletionOption.ResponseHeadersRead,
+            TestContext.Current.CancellationToken
+        );
+        Task reading = answer.Content.CopyToAsync(Stream.Null, TestContext.Current.CancellationToken);
+
+        host.Security.Current = host.Security.Current with { Acls = AclSet.Empty };
+
+        await Poll.AdvanceUntilAsync(() => _time.Advance(TimeSpan.FromSeconds(1)), () => reading.IsCompleted);
+        await Assert.ThrowsAsync<HttpRequestException>(() => reading);
+    }
+
+    [Fact]
     public async Task AUser_CreatingTooManyPartitions_GetsARetryDelay()
     {
         await using GatewayHost host = await GatewayHost.StartAsync(_time, GatewayHost.Authorized);

@@ -14,7 +14,8 @@ internal static class GroupRecordSource
 {
     private const int PollRecordsMax = 100_000;
 
-    private static readonly TimeSpan RejoinDelay = TimeSpan.FromSeconds(1);
+    /// <summary>Half of the time for which the process lives on after a signal.</summary>
+    private static readonly TimeSpan LeaveDelay = TimeSpan.FromSeconds(1);
 
     /// <summary>Joins the group, and reads until it is cancelled or the caller has no records left to print.</summary>
     public static async IAsyncEnumerable<RecordChunk> ReadAsync(
@@ -27,6 +28,14 @@ internal static class GroupRecordSource
     {
         string name = $"streamcoord-{Guid.NewGuid():N}";
         ConsumerApi consumer = await JoinAsync(call, options, group, name, stop);
+        // If a signal finds the caller blocked in a full pipe, the member would otherwise keep its partitions for minutes.
+        await using ITimer late = call.Terminal.Time.CreateTimer(
+            _ => _ = LeaveAsync(),
+            null,
+            Timeout.InfiniteTimeSpan,
+            Timeout.InfiniteTimeSpan
+        );
+        await using CancellationTokenRegistration signal = call.Stop.Register(() => late.Change(LeaveDelay, Timeout.InfiniteTimeSpan));
         try
         {
             while (left() > 0)
@@ -49,8 +58,10 @@ internal static class GroupRecordSource
         }
         finally
         {
-            await call.Gateway.SendIfExistsAsync(consumer.Leave().ToRequest(), CancellationToken.None);
+            await LeaveAsync();
         }
+
+        Task LeaveAsync() => call.Gateway.SendIfExistsAsync(consumer.Leave().ToRequest(), CancellationToken.None);
     }
 
     // A consumer is often started before its producer has created the topic.
@@ -62,22 +73,22 @@ internal static class GroupRecordSource
         CancellationToken stop
     )
     {
-        for (bool isFirst = true; ; isFirst = false)
+        try
         {
-            try
-            {
-                HttpContent body = ApiClient.Json(new ConsumerCreation(options.Topics, options.From));
-                return new((await call.Gateway.SendAsync(ConsumerApi.Join(group, name), body, stop)).Url);
-            }
-            catch (CliException missing)
-                when (missing.Message.StartsWith(ErrorCode.UnknownTopicOrPartition.WireName(), StringComparison.Ordinal))
-            {
-                if (isFirst)
-                {
-                    call.Terminal.Note($"{missing.Message} Waiting for it.");
-                }
-                await Task.Delay(RejoinDelay, call.Terminal.Time, stop);
-            }
+            return await SendAsync(waitsForTopics: false);
+        }
+        catch (CliException missing)
+            when (missing.Message.StartsWith(ErrorCode.UnknownTopicOrPartition.WireName(), StringComparison.Ordinal))
+        {
+            ConsumerApi consumer = await SendAsync(waitsForTopics: true);
+            call.Terminal.Note($"{missing.Message} Waiting for it.");
+            return consumer;
+        }
+
+        async Task<ConsumerApi> SendAsync(bool waitsForTopics)
+        {
+            HttpContent body = ApiClient.Json(new ConsumerCreation(options.Topics, options.From, waitsForTopics));
+            return new((await call.Gateway.SendAsync(ConsumerApi.Join(group, name), body, stop)).Url);
         }
     }
 

@@ -74,7 +74,7 @@ internal static class RecordSource
         throw new CliException(
             ExitCodes.Refused,
             $"The silo has ended the stream of topic '{topic}', because the topic was deleted or the silo is stopping. "
-                + "Run the command again, or use --group to continue through such changes."
+                + "Run the command again. With --group, it resumes after the records that it has printed."
         );
     }
 

@@ -19,7 +19,7 @@ internal sealed partial class RequestReader(
     ILogger logger
 )
 {
-    /// <summary>Reads until the client stops sending or a request ends the connection. Each read counts as a heartbeat.</summary>
+    /// <summary>Reads until the client stops sending or it is cancelled. Each read counts as a heartbeat.</summary>
     public async Task RunAsync(PipeReader input, CancellationToken stop)
     {
         // The memory reserved for a partly received large request.
@@ -27,7 +27,7 @@ internal sealed partial class RequestReader(
         try
         {
             bool isOpen = true;
-            while (isOpen && !line.IsEnding)
+            while (isOpen)
             {
                 ReadResult read = begunBytes == 0 ? await input.ReadAsync(stop) : await services.Large.ReadAsync(input, stop);
                 long timestamp = services.Time.GetTimestamp();
@@ -76,7 +76,8 @@ internal sealed partial class RequestReader(
                     await services.Large.TakeAsync(length, stop);
                     begunBytes = length;
                 }
-                input.AdvanceTo(bytes.Start, bytes.End);
+                // Closing a socket with unread bytes resets it, and the client would lose its last replies. So later requests are dropped.
+                input.AdvanceTo(line.IsEnding ? bytes.End : bytes.Start, bytes.End);
                 isOpen = !read.IsCompleted;
             }
         }

@@ -25,6 +25,9 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
     /// </summary>
     private static readonly TimeSpan CatchUpTime = TimeSpan.FromSeconds(2);
 
+    /// <summary>A client that reads nothing for this long must not use up the time that the rest of a shutdown needs.</summary>
+    private static readonly TimeSpan StalledTime = TimeSpan.FromSeconds(2);
+
     private readonly IReadOnlyList<AuthIdentity> _identities = services.Options.Recognise(client.Identities);
 
     // Canceled by Close, from any thread: drops unsent messages. Also cancels _drain.
@@ -97,7 +100,7 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
         {
             if (await ConnectAsync() is { } session)
             {
-                await ServeAsync(session);
+                await ServeAsync(session, draining);
             }
         }
         catch (JuteFormatException failure)
@@ -230,7 +233,7 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
         return services.Coordination.AppliedZxid >= seen;
     }
 
-    private async Task ServeAsync(SessionGrant session)
+    private async Task ServeAsync(SessionGrant session, CancellationToken draining)
     {
         using var window = new RequestWindow(services.Options, services.Large);
         var writer = new ReplyWriter(pipe.Output, window, services.Options, Statistics, services.Large);
@@ -248,7 +251,15 @@ internal sealed partial class ZooKeeperConnection(IDuplexPipe pipe, ClientAddres
         {
             // Send the outstanding replies, including any that closes the connection. Stop waiting if the client is gone.
             Task last = line.IsEnding ? ended : _window.WaitForIdleAsync();
-            await Task.WhenAny(last, ended, Task.Delay(Timeout.InfiniteTimeSpan, services.Time, _stop.Token));
+            while (!last.IsCompleted && !ended.IsCompleted && !IsCut)
+            {
+                Task flush = writer.Writable;
+                await Task.WhenAny(last, ended, Task.Delay(StalledTime, services.Time, _stop.Token));
+                if (draining.IsCancellationRequested && !flush.IsCompleted && !last.IsCompleted && !ended.IsCompleted)
+                {
+                    Close("The silo is stopping, and the client does not read its replies.");
+                }
+            }
         }
         if (ended.IsCompletedSuccessfully && await ended is { } reason)
         {

@@ -73,7 +73,16 @@ internal sealed partial class HttpAuthentication(
             )
         )
         {
-            Admit(context);
+            try
+            {
+                Admit(context);
+            }
+            catch
+            {
+                // Otherwise the next check would take these ACLs for the ones that admitted the caller.
+                context.Features.Set(caller);
+                throw;
+            }
         }
     }
 

@@ -65,6 +65,7 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
 
     private async Task ServeGuardedAsync(HttpContext context, RequestDelegate next, RecordTransfer? transfer, string user)
     {
+        IHttpResponseBodyFeature? unguarded = context.Features.Get<IHttpResponseBodyFeature>();
         TimeSpan wait = quotas.Record(QuotaKind.RequestPercentage, user, NoClientId, 0);
         wait = wait < WaitMax ? wait : WaitMax;
         if (transfer is not null)
@@ -84,7 +85,16 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
         long begun = time.GetTimestamp();
         Task served = next(context);
         quotas.Record(QuotaKind.RequestPercentage, user, NoClientId, time.GetElapsedTime(begun).TotalSeconds * 100);
-        await served;
+        try
+        {
+            await served;
+        }
+        catch
+        {
+            // The response that reports a revoked permission must not need it.
+            context.Features.Set(unguarded);
+            throw;
+        }
     }
 
     private void Guard(HttpContext context, RecordTransfer transfer)

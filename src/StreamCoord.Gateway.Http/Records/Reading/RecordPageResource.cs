@@ -4,6 +4,7 @@ using StreamCoord.Api.Models;
 using StreamCoord.Memory;
 using StreamCoord.Partitions;
 using StreamCoord.Records;
+using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Records;
 
@@ -38,6 +39,8 @@ internal sealed class RecordPageResource(PartitionReads reads, RequestMemory mem
             fetch = await FetchAsync(wanted, new(from, maxBytes, maxWaitMs, isolation), context.RequestAborted);
         }
         using MeteredFetch found = fetch;
+        // The permission may have been revoked during the wait.
+        context.RequireTopic(AclOperation.Read, topic);
         ExpectedTopicId.Require(context, topic, found.Reply.TopicId);
         ThrowIfFailed(found.Reply);
         if (RecordPage.CheckBatches(found.Reply.Data.Bytes.Span) is { } damage)

@@ -45,7 +45,7 @@ internal sealed class RecordStream(
                 .. Enumerable.Range(0, partitionCount).Select(each => (position[each] ?? Offset.Zero, position.FindHistory(each))),
             ];
             AddTails(partitionCount, partition => starts[partition], events, ended.Token);
-            heartbeats = BeatAsync(events, ended.Token);
+            heartbeats = EndWithAsync(BeatAsync(events, ended.Token));
             await _ended.Task.WaitAsync(ended.Token);
         }
         catch (OperationCanceledException) when (stop.IsCancellationRequested)
@@ -71,16 +71,16 @@ internal sealed class RecordStream(
         for (int partition = _tails.Count; partition < partitionCount; partition++)
         {
             var tail = new PartitionTail(TopicLookup.Leader(grains, topic, partition), partition, maxBytes, isolation, events, time);
-            _tails.Add(FollowAsync(tail, startOf(partition), stop));
+            (Offset from, ReadHistory history) = startOf(partition);
+            _tails.Add(EndWithAsync(tail.RunAsync(topicId, from, history, stop)));
         }
     }
 
-    // The stream ends as soon as any tail ends, for any reason.
-    private async Task FollowAsync(PartitionTail tail, (Offset From, ReadHistory History) start, CancellationToken stop)
+    // The stream ends as soon as any tail or the heartbeat ends, for any reason.
+    private async Task EndWithAsync(Task part)
     {
-        Task following = tail.RunAsync(topicId, start.From, start.History, stop);
-        await following.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        _ended.TrySetFromTask(following);
+        await part.ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        _ended.TrySetFromTask(part);
     }
 
     private async Task BeatAsync(StreamOutput events, CancellationToken stop)

@@ -36,8 +36,12 @@ internal sealed class GroupConsumerResource(
         List<OffsetToCommit> starts = [];
         foreach (string listed in body.Topics.Distinct())
         {
-            TopicDescription topic = await TopicLookup.DescribeAsync(grains, listed);
-            starts.AddRange(body.From == "latest" ? await EndsOfAsync(topic, context.RequestAborted) : []);
+            TopicReply found = await grains.GetGrain<ITopicGrain>(listed).Describe();
+            if (!body.WaitForTopics || found.Error != ErrorCode.UnknownTopicOrPartition)
+            {
+                TopicDescription topic = TopicLookup.Unwrap(found);
+                starts.AddRange(body.From == "latest" ? await EndsOfAsync(topic, context.RequestAborted) : []);
+            }
         }
         // An app that has restarted would otherwise wait until its former self, on any silo, is idle and gives up its partitions.
         if (instances.Find(context) is { } former)

@@ -24,7 +24,7 @@ internal sealed class GroupMembership(
     private const int SessionTimeoutMs = 10_000;
     private const int RebalanceTimeoutMs = 60_000;
 
-    /// <summary>The number of heartbeats between checks for topic changes: 30 s.</summary>
+    /// <summary>The number of heartbeats between checks for topic changes: 30 s. A missing topic is checked at each.</summary>
     private const int HeartbeatsPerLook = 10;
 
     private static readonly TimeSpan HeartbeatInterval = TimeSpan.FromSeconds(3);
@@ -181,7 +181,8 @@ internal sealed class GroupMembership(
                     state.Lose();
                     return;
             }
-            if (reply.Error == ErrorCode.RebalanceInProgress || (beat % HeartbeatsPerLook == 0 && await HaveTopicsChangedAsync()))
+            bool looks = beat % HeartbeatsPerLook == 0 || (_partitionCounts is { } known && !_topics.All(known.ContainsKey));
+            if (reply.Error == ErrorCode.RebalanceInProgress || (looks && await HaveTopicsChangedAsync()))
             {
                 await HandOverAsync();
                 return;

@@ -52,6 +52,11 @@ internal sealed class V2RecordResource(
                         topic => context.RequireTopic(AclOperation.Read, topic),
                         stop
                     );
+                    // The permission may have been revoked during the wait.
+                    foreach (string topic in records.Moves.Select(move => move.Plan.Partition.Topic).Distinct())
+                    {
+                        context.RequireTopic(AclOperation.Read, topic);
+                    }
                     if (poll is not null)
                     {
                         // Without records, the advances have only skipped markers and aborted transactions.

@@ -65,7 +65,8 @@ internal sealed partial class TreeFeed(
     public async Task StopAsync(CancellationToken cancellationToken)
     {
         await _stopping.CancelAsync();
-        await _running.WaitAsync(cancellationToken);
+        // A slow client may have used up the host's time. The log has everything, so the last checkpoint can be left unfinished.
+        await _running.WaitAsync(cancellationToken).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
     }
 
     /// <inheritdoc/>
