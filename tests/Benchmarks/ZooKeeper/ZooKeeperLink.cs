@@ -19,7 +19,7 @@ internal sealed class ZooKeeperLink : IDisposable
 
     private readonly Queue<long> _sendTimes = new();
     private readonly ArrayBufferWriter<byte> _output = new();
-    private readonly byte[] _input = new byte[8 * 1024];
+    private readonly byte[] _input = new byte[64 * 1024];
     private int _inputBytes;
     private int _xid;
 

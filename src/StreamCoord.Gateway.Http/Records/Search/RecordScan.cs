@@ -113,12 +113,18 @@ internal sealed class RecordScan(
         _lastReadBytes = await reader.ReadAsync(
             range,
             record =>
-                Decoder.PrepareAsync(topic, record) is { IsCompleted: false } prepared
-                    ? FilterAfterAsync(prepared, record)
-                    : FilterAsync(record),
+                filter.PlainlyLacksText(record) ? Pass()
+                : Decoder.PrepareAsync(topic, record) is { IsCompleted: false } prepared ? FilterAfterAsync(prepared, record)
+                : FilterAsync(record),
             context.RequestAborted,
             expectedCount
         );
+
+        ValueTask<bool> Pass()
+        {
+            Tally += new ScanTally(1, 0);
+            return new(true);
+        }
 
         ValueTask<bool> FilterAsync(in RecordSlice record)
         {

@@ -13,6 +13,7 @@ internal sealed class RecordFilter
     // The name, and optionally the value.
     private readonly byte[][]? _header;
     private readonly long? _toMs;
+    private readonly bool _guessesFormats;
 
     public RecordFilter(HttpContext context)
     {
@@ -20,6 +21,7 @@ internal sealed class RecordFilter
         _json = RequestParameters.Query(context, "json") is { } json ? ParseJson(json) : null;
         _key = RequestParameters.Query(context, "key") is { } key ? Encoding.UTF8.GetBytes(key) : null;
         _header = RequestParameters.Query(context, "header")?.Split('=', 2).Select(Encoding.UTF8.GetBytes).ToArray();
+        _guessesFormats = RecordFormats.Of(context) == default;
         FromMs = RequestParameters.OptionalTime(context, "from");
         _toMs = RequestParameters.OptionalTime(context, "to");
     }
@@ -32,6 +34,16 @@ internal sealed class RecordFilter
     public bool Decodes => _key is not null || _text is not null || _json is not null;
 
     public IEnumerable<string> Warnings => _json?.Warnings ?? [];
+
+    /// <summary>
+    /// A quick test for most records of a text search. If a record reads as its own bytes, and those lack the text, nothing need be decoded.
+    /// </summary>
+    public bool PlainlyLacksText(in RecordSlice record) =>
+        _text is { IsHex: false } text
+        && _guessesFormats
+        && record.HeaderCount == 0
+        && PlainlyLacks(record.Value.GetValueOrDefault().Span, text)
+        && PlainlyLacks(record.Key.GetValueOrDefault().Span, text);
 
     /// <summary>Returns null if the outcome depends on a key or value that cannot be decoded.</summary>
     public bool? Matches(in RecordSlice record, SearchedPart key, SearchedPart value)
@@ -49,6 +61,10 @@ internal sealed class RecordFilter
         }
         return isMatch == false || _json is null ? isMatch : isMatch & _json.Evaluate(key, value);
     }
+
+    // A schema id begins with 0 or 1. Other bytes that are not text read as a number or a UUID if they have its size.
+    private static bool PlainlyLacks(ReadOnlySpan<byte> part, TextCondition text) =>
+        part is not [0 or 1, ..] && (ByteFormats.OfSize(part.Length) == ByteFormat.Hex || ByteFormats.IsText(part)) && !text.Matches(part);
 
     private static JsonCondition ParseJson(string text) =>
         JsonCondition.TryParse(text)
