@@ -36,7 +36,7 @@ internal sealed class RecordFilter
     public IEnumerable<string> Warnings => _json?.Warnings ?? [];
 
     /// <summary>
-    /// A quick test for most records of a text search. If a record reads as its own bytes, and those lack the text, nothing need be decoded.
+    /// A quick test for most records of a text search. If a record reads as its own bytes, and those lack the text, it needs no decoding.
     /// </summary>
     public bool PlainlyLacksText(in RecordSlice record) =>
         _text is { IsHex: false } text
