@@ -1,4 +1,5 @@
 using System.Text.Json.Nodes;
+using Confluent.Kafka;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests;
@@ -91,20 +92,19 @@ public sealed class GroupCommandTests(OneSilo silo)
     public async Task MemberWithoutCommits_IsListedWithItsPartitions()
     {
         (await silo.RunAsync(["topics", "create", "quiet", "--partitions", "2"])).Done();
-        using var stop = new CancellationTokenSource();
-        Task<int> member = Tool.RunUntilAsync(
-            ["consume", "quiet", "-g", "quiet-group", "--url", silo.Silo.Http.BaseAddress!.ToString()],
-            TextWriter.Null,
-            TextWriter.Null,
-            "",
-            stop.Token
-        );
+        // The tool would commit its start.
+        var config = new ConsumerConfig
+        {
+            BootstrapServers = silo.Silo.Kafka,
+            GroupId = "quiet-group",
+            EnableAutoCommit = false,
+        };
+        using IConsumer<Ignore, Ignore> member = new ConsumerBuilder<Ignore, Ignore>(config).Build();
+        member.Subscribe("quiet");
         string[] rows = await Poll.ForAsync(
             async () => (await silo.RunAsync(["groups", "describe", "quiet-group"])).Lines,
-            lines => lines.Length >= 3 || member.IsCompleted
+            lines => lines.Length >= 3
         );
-        await stop.CancelAsync();
-        await member;
 
         Assert.All(Enumerable.Range(0, 2), partition =>
             Assert.Equal(

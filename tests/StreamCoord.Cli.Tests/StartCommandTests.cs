@@ -80,7 +80,7 @@ public sealed class StartCommandTests : IDisposable
     [Theory]
     [InlineData("""{"Authorization":{"Enabled":true}}""", "A=1", "Authorization:Enabled in streamcoord.json is not an option")]
     [InlineData("{}", "Authorization__Enabled=true", "Authorization:Enabled in the environment is not an option")]
-    [InlineData("{}", "StreamCoord__Log__AppendThreads=-1", "StreamCoord:Log:AppendThreads is")]
+    [InlineData("{}", "StreamCoord__Log__AppendThreads=-2", "StreamCoord:Log:AppendThreads is")]
     public async Task ABadOption_IsOneLine_AndCreatesNothing(string file, string variable, string cause)
     {
         await File.WriteAllTextAsync(_directory.Combine("streamcoord.json"), file, Stop);

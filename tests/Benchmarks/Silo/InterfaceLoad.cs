@@ -13,7 +13,7 @@ using StreamCoord.TestSupport.Processes;
 
 namespace StreamCoord.Benchmarks.Silo;
 
-/// <summary>Times each everyday feature through each interface of one silo, with small and with large values. The interfaces take turns.</summary>
+/// <summary>Times each everyday feature through each interface of one silo in turns, with small and with large values.</summary>
 internal sealed class InterfaceLoad(string tool, SiloProcess silo, TemporaryDirectory files, IGrainFactory grains, StreamCoordClient client)
 {
     private const string Peer = "Own protocol, or grep";
