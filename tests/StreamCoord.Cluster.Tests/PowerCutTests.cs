@@ -115,7 +115,8 @@ public sealed class PowerCutTests(PostgreSqlServer server, ITestOutputHelper out
         {
             await Poll.UntilAsync(
                 () => Loads.Zip(goals).All(pair => pair.First.Acknowledged >= pair.Second),
-                limit: TestCluster.WholeLimit
+                limit: TestCluster.WholeLimit,
+                state: () => string.Join(", ", Loads.Zip(goals, (load, goal) => $"'{load.Topic}' has {load.Acknowledged} of {goal}"))
             );
             await kill();
             await Task.WhenAll(disks.Select(disk => disk.CutPowerAsync()));

@@ -28,6 +28,8 @@ internal sealed partial class GroupWriter(
 
     public TimeSpan LastWriteTime { get; private set; }
 
+    public bool IsLastFlushPutOff { get; private set; }
+
     /// <summary>The rounds in which a group can be written; null if it is too large or the log does not share its flushes.</summary>
     public WriteRounds? RoundsFor(long sizeBytes) => settings.Config.WaitsForFlush && files.FitsRound(sizeBytes) ? context.Io.Rounds : null;
 
@@ -123,10 +125,11 @@ internal sealed partial class GroupWriter(
         context.Metrics.Appended(sizeBytes, records, group.Count);
         files.Activity.Appended(records, sizeBytes);
         files.Demand.NoteWritten(sizeBytes);
-        Publish(log);
         bool isFlushDue = config.WaitsForFlush
             ? group.Any(append => append.Acks == RequiredAcks.All && !append.IsAnswered)
             : log.EndOffset - log.FlushedOffset >= config.FlushMessages;
+        IsLastFlushPutOff = !isFlushDue;
+        Publish(log);
         Acknowledge(group);
         if (isInRound && isFlushDue && config.WaitsForFlush)
         {

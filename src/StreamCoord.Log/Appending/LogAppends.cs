@@ -43,6 +43,9 @@ public sealed class LogAppends
     /// <summary>How long the last group of appends took to write, without its flush. Set before <see cref="ILogOwner.OnMoved"/>.</summary>
     public TimeSpan LastWriteTime => _writer.LastWriteTime;
 
+    /// <summary>True if no append of that group waits for a flush, as with acks=1. The flush can then follow much later.</summary>
+    public bool IsLastFlushPutOff => _writer.IsLastFlushPutOff;
+
     internal bool IsBusy => _queue.IsBusy;
 
     /// <summary>

@@ -1,5 +1,6 @@
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Log.Scheduling;
+using StreamCoord.Partitions;
 
 namespace StreamCoord.Grains.Tests.Replicas;
 
@@ -41,6 +42,22 @@ public sealed class MajorityReplicaTests
         await last.Replica.Leadership.LeadAsync(isNewTerm: false);
 
         Assert.True(last.Replica.IsLeading);
+    }
+
+    [Fact]
+    public async Task ALeaderThatPutsOffItsFlushes_IsNotTakenForSlow()
+    {
+        await using ReplicaTrio trio = await ReplicaTrio.StartWithMajorityAsync();
+        TrioNode leader = trio.Nodes[0];
+
+        for (int count = 1; count <= 8; count++)
+        {
+            Assert.Equal(ErrorCode.None, (await leader.AppendAsync("unawaited", RequiredAcks.Leader)).Error);
+            await trio.LiveAsync(1_100);
+            await trio.UntilAsync(() => leader.Replica.Log.HighWatermark == new Offset(count), tick: true);
+        }
+
+        Assert.False(leader.Replica.TakeIsSlow());
     }
 
     [Fact]

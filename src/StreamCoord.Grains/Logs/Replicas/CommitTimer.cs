@@ -19,18 +19,18 @@ internal struct CommitTimer
     private static readonly TimeSpan Window = TimeSpan.FromSeconds(5);
 
     // FollowersTook is set if enough of them have the write before the leader has flushed it.
-    private (LeaderReplica Term, Offset End, long Timestamp, TimeSpan WriteTook, TimeSpan? FollowersTook)? _awaited;
+    private (LeaderReplica Term, Offset End, long Timestamp, TimeSpan WriteTook, bool IsFlushPutOff, TimeSpan? FollowersTook)? _awaited;
 
     // The samples since the first slow one.
     private (LeaderReplica Term, long Timestamp, int Count, int SlowCount)? _spell;
     private bool _isLeaderSlow;
 
     /// <summary>Starts a sample after the log has grown or was flushed, unless one is running.</summary>
-    public void Begin(LeaderReplica term, Offset end, TimeSpan writeTook, long timestamp)
+    public void Begin(LeaderReplica term, Offset end, TimeSpan writeTook, bool isFlushPutOff, long timestamp)
     {
         if (end > term.HighWatermark && _awaited?.Term != term)
         {
-            _awaited = (term, end, timestamp, writeTook, null);
+            _awaited = (term, end, timestamp, writeTook, isFlushPutOff, null);
         }
     }
 
@@ -51,8 +51,9 @@ internal struct CommitTimer
         }
         _awaited = null;
         TimeSpan took = time.GetElapsedTime(awaited.Timestamp);
-        // If the followers came last, the flush's time is unknown, but has delayed nothing.
-        TimeSpan own = awaited.WriteTook + (awaited.FollowersTook is null ? TimeSpan.Zero : took);
+        // If the followers came last, the flush's time is unknown, but has delayed nothing. A flush that was put off comes last on
+        // any disk, so its time says nothing either.
+        TimeSpan own = awaited.WriteTook + (awaited.FollowersTook is null || awaited.IsFlushPutOff ? TimeSpan.Zero : took);
         TimeSpan others = awaited.FollowersTook ?? took;
         // Under Kafka's rule, a slow disk would delay commits on a follower too.
         Count(term, time, isSlow: term.InSync.LaggingMax > 0 && own > SlowFactor * others && own - others > DelayMin);

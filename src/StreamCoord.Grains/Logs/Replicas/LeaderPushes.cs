@@ -114,7 +114,13 @@ internal sealed class LeaderPushes(PartitionReplica replica, ReplicaContext cont
     {
         Interlocked.Exchange(ref _moves, 0);
         ContinueAll(leader =>
-            _commitTimer.Begin(leader, replica.Log.EndOffset, replica.Log.Appends.LastWriteTime, context.Clock.Time.GetTimestamp())
+            _commitTimer.Begin(
+                leader,
+                replica.Log.EndOffset,
+                replica.Log.Appends.LastWriteTime,
+                replica.Log.Appends.IsLastFlushPutOff,
+                context.Clock.Time.GetTimestamp()
+            )
         );
     }
 
