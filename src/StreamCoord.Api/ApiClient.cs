@@ -88,11 +88,14 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
         return await ReadAsync(response, stop);
     }
 
-    /// <summary>Sends a request, and returns false if its resource does not exist.</summary>
-    internal async Task<bool> SendIfExistsAsync(HttpRequestMessage request, CancellationToken stop)
+    /// <summary>Sends a request, and returns false if its resource does not exist, or on request if the status is 422.</summary>
+    internal async Task<bool> SendIfExistsAsync(HttpRequestMessage request, CancellationToken stop, bool orIsInvalid = false)
     {
         using HttpResponseMessage response = await AskAsync(request, stop);
-        return response.IsSuccessStatusCode || response.StatusCode == HttpStatusCode.NotFound
+        return
+            response.IsSuccessStatusCode
+            || response.StatusCode == HttpStatusCode.NotFound
+            || (orIsInvalid && response.StatusCode == HttpStatusCode.UnprocessableEntity)
             ? response.IsSuccessStatusCode
             : throw await RefusalAsync(response, stop);
     }

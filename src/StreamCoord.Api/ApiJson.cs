@@ -121,6 +121,7 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(PartitionRecords))]
 [JsonSerializable(typeof(KeyHistory))]
 [JsonSerializable(typeof(ImportResult))]
+[JsonSerializable(typeof(Page<TopicDefinition>))]
 [JsonSerializable(typeof(TopicCreation))]
 [JsonSerializable(typeof(CreatedTopic))]
 [JsonSerializable(typeof(RecordsToProduce))]

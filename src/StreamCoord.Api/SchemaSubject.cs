@@ -34,6 +34,13 @@ public sealed class SchemaSubject(ApiClient api, string name, CancellationToken 
         return [.. verdict["messages"]!.AsArray().GetValues<string>()];
     }
 
+    /// <summary>Whether one of the subject's versions is this schema. False also if the schema is invalid.</summary>
+    public async Task<bool> HasAsync(string type, string text, IReadOnlyList<SchemaLink> references)
+    {
+        using HttpRequestMessage request = Registry.LookUp(name).ToRequest(BodyOf(type, text, references));
+        return await api.SendIfExistsAsync(request, stop, orIsInvalid: true);
+    }
+
     /// <summary>Registers a schema unless the subject has it, and returns its id.</summary>
     public async Task<int> RegisterAsync(string type, string text, IReadOnlyList<SchemaLink> references) =>
         (int)(await PostAsync(Registry.Register(name), type, text, references))["id"]!;
@@ -78,14 +85,16 @@ public sealed class SchemaSubject(ApiClient api, string name, CancellationToken 
             stop
         );
 
-    private async Task<JsonNode> PostAsync(ApiRoute route, string type, string text, IReadOnlyList<SchemaLink> references)
-    {
-        var body = new JsonObject
-        {
-            ["schemaType"] = type,
-            ["schema"] = text,
-            ["references"] = JsonSerializer.SerializeToNode(references, ApiJson.Of<IReadOnlyList<SchemaLink>>()),
-        };
-        return await api.SendAsync(route, ApiClient.Json(body), stop);
-    }
+    private static HttpContent BodyOf(string type, string text, IReadOnlyList<SchemaLink> references) =>
+        ApiClient.Json(
+            new JsonObject
+            {
+                ["schemaType"] = type,
+                ["schema"] = text,
+                ["references"] = JsonSerializer.SerializeToNode(references, ApiJson.Of<IReadOnlyList<SchemaLink>>()),
+            }
+        );
+
+    private Task<JsonNode> PostAsync(ApiRoute route, string type, string text, IReadOnlyList<SchemaLink> references) =>
+        api.SendAsync(route, BodyOf(type, text, references), stop);
 }

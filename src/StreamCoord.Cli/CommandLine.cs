@@ -186,6 +186,7 @@ internal static class CommandLine
                 ]
             )
         );
+        Add(root, ApplyCommands.All());
         Add(root, GroupCommands.All());
         Add(root, ClientCommands.All());
         Add(root, SchemaCommands.All());

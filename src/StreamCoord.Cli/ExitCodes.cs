@@ -18,6 +18,9 @@ internal static class ExitCodes
     /// <summary>A verification found damage.</summary>
     public const int Damaged = 4;
 
+    /// <summary>A dry run found that the cluster differs from its files.</summary>
+    public const int Drift = 5;
+
     /// <summary>The command was interrupted by Ctrl-C.</summary>
     public const int Interrupted = 130;
 

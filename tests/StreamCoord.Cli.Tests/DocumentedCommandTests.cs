@@ -29,7 +29,8 @@ public sealed partial class DocumentedCommandTests
     }
 
     [GeneratedRegex(
-        @"(?<=`|  |\| |^)streamcoord (?<command>produce|consume|get|search|find|completion|connect|[a-z]+( [a-z][a-z-]+)?)[^`|#\n]*",
+        @"(?<=`|  |\| |^)streamcoord (?<command>apply|export|produce|consume|get|search|find|completion|connect|[a-z]+( [a-z][a-z-]+)?)"
+            + @"[^`|#\n]*",
         RegexOptions.Multiline
     )]
     private static partial Regex Command();

@@ -19,12 +19,14 @@ internal static class QueueSetup
         [ShareConfigs.RetentionWaits] = "true",
     };
 
-    private static readonly Dictionary<string, string> Safe = new(Retaining)
-    {
-        [ShareConfigs.Isolation] = "read_committed",
-        [ShareConfigs.BackoffMode] = "exponential",
-        [ShareConfigs.CopiesRecords] = "true",
-    };
+    /// <summary>The configs in which a new queue differs from a plain share group, apart from its dead letter topic.</summary>
+    public static IReadOnlyDictionary<string, string> Safe { get; } =
+        new Dictionary<string, string>(Retaining)
+        {
+            [ShareConfigs.Isolation] = "read_committed",
+            [ShareConfigs.BackoffMode] = "exponential",
+            [ShareConfigs.CopiesRecords] = "true",
+        };
 
     /// <summary>Creates a queue. Returns <see cref="ErrorCode.DuplicateResource"/> and changes nothing if the share group exists.</summary>
     public static Task<GroupReply> CreateAsync(IGrainFactory grains, QueueDefinition queue) =>

@@ -37,6 +37,16 @@ public sealed record TopicSummary(
     public IReadOnlyList<string>? Traits { get; init; }
 }
 
+/// <summary>What it takes to create a topic again, and its id.</summary>
+/// <param name="Configs">Those that the topic sets itself.</param>
+public sealed record TopicDefinition(
+    string Name,
+    string TopicId,
+    int Partitions,
+    int ReplicationFactor,
+    IReadOnlyDictionary<string, string> Configs
+);
+
 /// <summary>
 /// Who writes and reads a topic, where its records are, and what deletes them. It leaves out what the caller may not see.
 /// </summary>

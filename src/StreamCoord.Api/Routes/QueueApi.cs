@@ -23,6 +23,8 @@ internal static class QueueApi
 
     public static ApiRoute Configure(string group) => new(Patch, $"/v1/queues/{group}/configs");
 
+    public static ApiRoute CheckConfigs(string group) => new(Post, $"/v1/queues/{group}/configs:check");
+
     public static ApiRoute Reset(string group, string topic, string to) =>
         new(Post, $"/v1/queues/{group}/topics/{topic}/reset", QueryParameter.EvenIfEmpty("to", to));
 

@@ -8,6 +8,10 @@ internal static class TopicApi
 {
     public static PagedRoute<TopicSummary> List(string? withInternal = null) => new(Get, "/v1/topics", ("internal", withInternal));
 
+    public static ApiRoute<Page<TopicDefinition>> Definitions() => new(Get, "/v1/topic-definitions");
+
+    public static ApiRoute<CreatedTopic> Create() => new(Post, "/v1/topics");
+
     public static ApiRoute<TopicSummary> Describe(string topic) => new(Get, $"/v1/topics/{topic}");
 
     public static ApiRoute<TopicUsage> Usage(string topic) => new(Get, $"/v1/topics/{topic}/usage");

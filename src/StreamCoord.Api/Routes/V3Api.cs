@@ -20,9 +20,9 @@ internal sealed class V3Api(string cluster)
 
     public ApiRoute<KafkaTopic> Topic(string topic) => new(Get, $"{Root}/topics/{topic}");
 
-    public ApiRoute<KafkaTopic> GrowTopic(string topic) => new(Patch, $"{Root}/topics/{topic}");
+    public ApiRoute<KafkaTopic> GrowTopic(string topic, string? id = null) => new(Patch, $"{Root}/topics/{topic}", ("topic_id", id));
 
-    public ApiRoute RemoveTopic(string topic) => new(Delete, $"{Root}/topics/{topic}");
+    public ApiRoute RemoveTopic(string topic, string? id = null) => new(Delete, $"{Root}/topics/{topic}", ("topic_id", id));
 
     public ApiRoute<V3List<KafkaPartition>> Partitions(string topic) => new(Get, $"{Root}/topics/{topic}/partitions");
 

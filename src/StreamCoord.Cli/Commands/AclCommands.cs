@@ -187,7 +187,8 @@ internal static class AclCommands
         return resources;
     }
 
-    private static string NameOf(string user) => user.Split(':', 2) is ["User" or "Role" or "Topic", _] ? user : $"User:{user}";
+    /// <summary>Adds the type to a principal's name that has none.</summary>
+    public static string NameOf(string user) => user.Split(':', 2) is ["User" or "Role" or "Topic", _] ? user : $"User:{user}";
 
     private static void Print(Invocation call, IReadOnlyList<KafkaAcl> rules)
     {

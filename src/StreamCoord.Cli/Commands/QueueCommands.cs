@@ -162,7 +162,8 @@ internal static class QueueCommands
             : await call.ShowAsync(QueueApi.Configs(call.Value(Group)), all => all.Items.Select(each => $"{each.Name}={each.Value}"));
     }
 
-    private static bool EndsProtection(KeyValuePair<string, string?> change) =>
+    /// <summary>Whether a change of a config lets retention delete unfinished jobs.</summary>
+    public static bool EndsProtection(KeyValuePair<string, string?> change) =>
         (change.Key, change.Value?.Trim().ToUpperInvariant())
             is
                 (ShareConfigs.RetentionWaits, null or "FALSE")

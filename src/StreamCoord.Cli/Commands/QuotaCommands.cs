@@ -3,6 +3,7 @@ using System.Globalization;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Configuration;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -13,7 +14,7 @@ internal static class QuotaCommands
 
     private static readonly Argument<string[]> Limits = new("limits")
     {
-        Description = "Such as producer_byte_rate=1000000. An empty value removes the limit.",
+        Description = "Such as producer_byte_rate=1MB. An empty value removes the limit.",
         Arity = ArgumentArity.OneOrMore,
     };
     private static readonly Option<string?> Principal = new("--principal") { Description = $"A user, or {Default}." };
@@ -50,7 +51,8 @@ internal static class QuotaCommands
         {
             limits[name] =
                 text is "" ? null
-                : double.TryParse(text, CultureInfo.InvariantCulture, out double limit) && double.IsFinite(limit) ? limit
+                : double.TryParse(Units.Expand(name, text), CultureInfo.InvariantCulture, out double limit) && double.IsFinite(limit)
+                    ? limit
                 : throw CliException.Usage($"The limit '{text}' of {name} is not a number.");
         }
         var quota = new Quota(NameOf(Principal), NameOf(ClientId), NameOf(Address), limits);

@@ -1,6 +1,6 @@
 using System.Globalization;
-using StreamCoord.Cli.Arguments;
 using StreamCoord.Clocks;
+using StreamCoord.Configuration;
 
 namespace StreamCoord.Cli.Commands;
 

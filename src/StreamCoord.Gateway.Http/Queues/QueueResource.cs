@@ -1,4 +1,5 @@
 using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Topics;
 using StreamCoord.Groups;
 using StreamCoord.Security;
 using StreamCoord.Shares;
@@ -41,7 +42,7 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
         {
             Partitions = wanted.Partitions,
             ReplicationFactor = wanted.ReplicationFactor,
-            Configs = wanted.Configs ?? new Dictionary<string, string>(),
+            Configs = ConfigChanges.Of(wanted.Configs),
             Adopts = wanted.Adopt,
         };
         await RequireRightsAsync(context, queue);
@@ -118,13 +119,13 @@ internal sealed class QueueResource(IGrainFactory grains, ISharePartitions share
         return new(settings, settings.Length);
     }
 
-    public async Task ConfigureAsync(HttpContext context)
+    public async Task ConfigureAsync(HttpContext context, bool validateOnly)
     {
         IReadOnlyDictionary<string, string?> configs = (await JsonBody.ReadAsync<QueueChanges>(context)).Configs
             ?? throw new RequestException(GatewayErrors.InvalidRequest("The body needs 'configs', an object of names and values."));
         GroupConfigReply reply = await grains
             .GetGrain<IGroupConfigGrain>(RequestParameters.Group(context))
-            .Alter([.. configs.Select(config => new ConfigChange(config.Key, config.Value))], validateOnly: false);
+            .Alter([.. configs.Select(config => ConfigChanges.Of(config.Key, config.Value))], validateOnly);
         RequestException.ThrowIfFailed(reply.Error, reply.Message);
         context.Response.StatusCode = StatusCodes.Status204NoContent;
     }

@@ -56,12 +56,22 @@ internal static class QueueRoutes
         routes.Map(
             "PATCH",
             Queue + "/configs",
-            context => Queues(context).ConfigureAsync(context),
+            context => Queues(context).ConfigureAsync(context, validateOnly: false),
             Tag,
             "Configure a share group",
             new GroupNeeds(AclOperation.AlterConfigs),
             ApiBody.Of<QueueChanges>("null restores a default."),
             Done
+        );
+        routes.Map(
+            "POST",
+            Queue + "/configs:check",
+            context => Queues(context).ConfigureAsync(context, validateOnly: true),
+            Tag,
+            "Check a change of configs without making it",
+            new GroupNeeds(AclOperation.AlterConfigs),
+            ApiBody.Of<QueueChanges>("null restores a default."),
+            new ApiAnswer(StatusCodes.Status204NoContent, null, "The change is valid.")
         );
         routes.Map(
             "POST",

@@ -1,4 +1,5 @@
 using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Security;
 using StreamCoord.Topics;
 
@@ -35,6 +36,32 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         return new V3Links(context.Request, cluster).List("KafkaTopicList", "/topics", topics.Select(topic => ModelOf(context, topic)));
     }
 
+    public async Task<Page<TopicDefinition>> ListDefinitionsAsync(HttpContext context)
+    {
+        IReadOnlyList<string> names = await grains.GetGrain<ITopicCatalogueGrain>(0).List();
+        TopicReply[] replies = await Task.WhenAll(
+            names
+                .Where(name => !TopicName.IsInternal(name) && context.AllowsTopic(AclOperation.DescribeConfigs, name))
+                .Order(StringComparer.Ordinal)
+                .Select(name => grains.GetGrain<ITopicGrain>(name).Describe())
+        );
+        // A topic that cannot be described fails the request, because the caller would take it for absent.
+        TopicDefinition[] topics =
+        [
+            .. replies
+                .Where(reply => reply.Error != ErrorCode.UnknownTopicOrPartition)
+                .Select(TopicLookup.Unwrap)
+                .Select(topic => new TopicDefinition(
+                    topic.Name,
+                    $"{topic.TopicId}",
+                    topic.Partitions.Count,
+                    topic.ReplicationFactor,
+                    topic.Configs
+                )),
+        ];
+        return new(topics, topics.Length);
+    }
+
     public async Task<KafkaTopic> CreateAsync(HttpContext context)
     {
         RequestParameters.RequireCluster(context, cluster);
@@ -55,7 +82,7 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         {
             RequestException.Throw(GatewayErrors.Of(ErrorCode.InvalidConfig, $"The config '{empty}' is null. Give it a value."));
         }
-        var request = new CreateTopicRequest(body.Partitions, body.ReplicationFactor, body.Configs?.ToDictionary() ?? [], false);
+        var request = new CreateTopicRequest(body.Partitions, body.ReplicationFactor, ConfigChanges.Of(body.Configs), false);
         TopicReply reply = await CreateAsync(context, name, request);
         if (reply.Error == ErrorCode.TopicAlreadyExists)
         {
@@ -116,6 +143,7 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
     {
         TopicReply found = await grains.GetGrain<ITopicGrain>(name).Describe();
         TopicDescription topic = TopicLookup.Unwrap(found);
+        ExpectedTopicId.Require(context, name, topic.TopicId);
         if (quotas.HasQuotas && countOf(topic.Partitions.Count) is > 0 and var count)
         {
             quotas.TakeMutations(context, count);
@@ -208,7 +236,7 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         return new CreateTopicRequest(
             body.PartitionsCount == Default ? null : body.PartitionsCount,
             body.ReplicationFactor is { } factor and not Default ? (short)factor : null,
-            configs,
+            ConfigChanges.Of(configs),
             body.ValidateOnly ?? false
         );
     }

@@ -1,6 +1,7 @@
 using Microsoft.AspNetCore.Routing;
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Api.Models;
+using StreamCoord.Gateway.Http.Records;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Topics;
@@ -57,6 +58,13 @@ internal static class TopicRoutes
             }
         );
         routes.MapModel(
+            "GET",
+            "/v1/topic-definitions",
+            topics.ListDefinitionsAsync,
+            "Topics",
+            "List the topics with their ids and their own configs"
+        );
+        routes.MapModel(
             "POST",
             "/v1/topics",
             topics.CreateInV1Async,
@@ -83,7 +91,8 @@ internal static class TopicRoutes
             "Topics",
             "Add partitions",
             new TopicNeeds(AclOperation.Alter),
-            ApiBody.Of<PartitionCountBody>()
+            ApiBody.Of<PartitionCountBody>(),
+            ExpectedTopicId.Parameter
         );
         routes.Map(
             "DELETE",
@@ -92,6 +101,7 @@ internal static class TopicRoutes
             "Topics",
             "Delete a topic and its records",
             new TopicNeeds(AclOperation.Delete),
+            ExpectedTopicId.Parameter,
             Committed
         );
         routes.MapModel(

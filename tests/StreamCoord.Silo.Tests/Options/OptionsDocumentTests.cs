@@ -56,8 +56,9 @@ public sealed partial class OptionsDocumentTests
             2. The environment: `StreamCoord__Http__Endpoint=127.0.0.1:8081`
             3. The command line: `--StreamCoord:Http:Endpoint=127.0.0.1:8081`
 
-            Changes need a restart. Numbers are integers. The top-level key `Logging:LogLevel:<category>` sets log levels. A file is
-            JSON in UTF-8 or UTF-16, and may have comments.
+            Changes need a restart. Numbers are integers. Those in milliseconds or bytes can have a unit, as in `30s` or `10MB`.
+            The top-level key `Logging:LogLevel:<category>` sets log levels. A file is JSON in UTF-8 or UTF-16, and may have
+            comments.
 
             An invalid value or an unknown key under the root stops the silo before it writes anything. So do these keys outside it:
 

@@ -1,12 +1,12 @@
 namespace StreamCoord.Gateway.Http.Records;
 
-/// <summary>Keeps a reader from using its offsets in another topic of the same name.</summary>
+/// <summary>Keeps a request, such as a read at an offset, from reaching another topic of the same name.</summary>
 internal static class ExpectedTopicId
 {
     public const string Name = "topic_id";
 
     public static ApiParameter Parameter { get; } =
-        new(Name, ParameterKind.Text, "The topic_id of an earlier page. 404 if the topic was deleted and created again.");
+        new(Name, ParameterKind.Text, "The topic_id of an earlier response. 404 if the topic was deleted and created again.");
 
     /// <summary>Refuses the request if it names another id.</summary>
     public static void Require(HttpContext context, string topic, TopicId? actual)
@@ -22,7 +22,11 @@ internal static class ExpectedTopicId
         if (actual is { } id && id.Value != expected)
         {
             RequestException.Throw(
-                GatewayErrors.Of(ErrorCode.UnknownTopicId, $"Topic '{topic}' was deleted and created again. Read it from the beginning.")
+                GatewayErrors.Of(
+                    ErrorCode.UnknownTopicId,
+                    $"Topic '{topic}' was deleted and created again. "
+                        + (HttpMethods.IsGet(context.Request.Method) ? "Read it from the beginning." : "The new topic was not changed.")
+                )
             );
         }
     }

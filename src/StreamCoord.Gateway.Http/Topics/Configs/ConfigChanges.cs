@@ -1,14 +1,22 @@
 using StreamCoord.Api.Models;
+using StreamCoord.Configuration;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Gateway.Http.Topics;
 
-/// <summary>Parses config changes from requests.</summary>
+/// <summary>Parses config changes from requests. Durations and sizes can have units.</summary>
 internal static class ConfigChanges
 {
     /// <summary>Reads the new value of one config from the body.</summary>
     public static async Task<ConfigChange> ReadValueAsync(HttpContext context, string name) =>
-        new(name, (await JsonBody.ReadAsync<ConfigValueBody>(context)).Value);
+        Of(name, (await JsonBody.ReadAsync<ConfigValueBody>(context)).Value);
+
+    /// <summary>A null value restores the default.</summary>
+    public static ConfigChange Of(string name, string? value) => new(name, value is null ? null : Units.Expand(name, value));
+
+    /// <summary>Returns the configs of something new.</summary>
+    public static Dictionary<string, string> Of(IEnumerable<KeyValuePair<string, string>>? configs) =>
+        (configs ?? []).ToDictionary(config => config.Key, config => Units.Expand(config.Key, config.Value));
 
     /// <summary>Reads a list of changes from the body.</summary>
     /// <param name="context">The request.</param>
@@ -31,7 +39,7 @@ internal static class ConfigChanges
         string config = require(name);
         return operation.Operation switch
         {
-            null or "SET" => new ConfigChange(
+            null or "SET" => Of(
                 config,
                 operation.Value
                     ?? throw new RequestException(

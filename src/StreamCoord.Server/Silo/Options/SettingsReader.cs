@@ -210,7 +210,9 @@ internal sealed class SettingsReader(IConfiguration configuration) : IOptionRead
         {
             return byDefault;
         }
-        return long.TryParse(text, NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value) && range.Contains(value)
+        return
+            long.TryParse(Units.Expand(key, text), NumberStyles.AllowLeadingSign, CultureInfo.InvariantCulture, out long value)
+            && range.Contains(value)
             ? value
             : throw Refuse(key, text, $"expected {accepted}");
     }

@@ -15,7 +15,8 @@ internal static class Protection
         TopicConfigs.TableRetentionMs,
     ];
 
-    private static readonly string[] Pinned =
+    /// <summary>The configs that a protected topic always sets itself.</summary>
+    public static readonly IReadOnlyList<string> Pinned =
     [
         TopicConfigs.CleanupPolicy,
         TopicConfigs.DeleteRetentionMs,

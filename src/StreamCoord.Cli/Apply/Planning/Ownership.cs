@@ -1,0 +1,53 @@
+namespace StreamCoord.Cli.Apply;
+
+/// <summary>Decides what the given files own, and updates their inventories in memory. Pure; not thread-safe.</summary>
+/// <param name="inventoryOf">The inventory of each given file that names one, by the file's path.</param>
+internal sealed class Ownership(IReadOnlyDictionary<string, Inventory> inventoryOf)
+{
+    public IReadOnlyList<Inventory> Inventories { get; } = [.. inventoryOf.Values.Distinct()];
+
+    /// <summary>
+    /// The keys of the objects that the given files have created. Files can share an inventory, and what the others have created is left
+    /// out: a run that forgets a file must not delete that file's objects.
+    /// </summary>
+    public IEnumerable<string> Keys =>
+        inventoryOf
+            .SelectMany(file => file.Value.Objects.Where(each => each.Value.File == Path.GetFileName(file.Key)))
+            .Select(each => each.Key)
+            .Distinct();
+
+    /// <summary>Records that a file lists an object. It becomes that file's if it is new, or if one of these inventories has it.</summary>
+    /// <param name="key">The object's key.</param>
+    /// <param name="file">The file's path.</param>
+    /// <param name="identity">The object's identity; null if it does not exist.</param>
+    public void List(string key, string file, string? identity)
+    {
+        bool isOurs = identity is null;
+        foreach (Inventory inventory in Inventories)
+        {
+            isOurs |= inventory.Objects.Remove(key, out Created? created) && (created.Identity ?? identity) == identity;
+        }
+        if (isOurs && inventoryOf.TryGetValue(file, out Inventory? own))
+        {
+            own.Objects[key] = new(Path.GetFileName(file), identity);
+        }
+    }
+
+    /// <summary>For one of <see cref="Keys"/> that no file lists: returns whether it is still the object that was created.</summary>
+    public bool IsAbandoned(string key, string? identity)
+    {
+        bool isOurs = false;
+        foreach (Inventory inventory in Inventories)
+        {
+            if (identity is not null && inventory.Objects.GetValueOrDefault(key)?.Identity == identity)
+            {
+                isOurs = true;
+            }
+            else
+            {
+                inventory.Objects.Remove(key);
+            }
+        }
+        return isOurs;
+    }
+}

@@ -1,0 +1,159 @@
+using System.Text.Json.Nodes;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
+using StreamCoord.Cli.Commands;
+using StreamCoord.Configuration;
+using StreamCoord.Grains.Topics;
+using StreamCoord.Topics;
+using TopicCreation = StreamCoord.Api.Models.TopicCreation;
+
+namespace StreamCoord.Cli.Apply;
+
+/// <summary>Topics. What an entry leaves out stays as it is, but its configs are all that the topic sets.</summary>
+internal sealed class TopicSection(Target target) : Section<TopicCreation, TopicDefinition>(target, "topics", "topic")
+{
+    public override void Read(YamlValue content)
+    {
+        foreach (YamlValue topic in content.Entries())
+        {
+            topic.Require(TopicName.Check(topic.Key));
+            topic.Require(TopicName.IsInternal(topic.Key) ? $"The topic '{topic.Key}' belongs to the service. Remove it." : null);
+            YamlFields fields = topic.Fields("partitions", "replication_factor", "configs");
+            var wanted = new TopicCreation(
+                topic.Key,
+                (int?)fields["partitions"]?.Number(int.MaxValue),
+                (short?)fields["replication_factor"]?.Number(short.MaxValue),
+                fields["configs"]?.Entries().ToDictionary(config => config.Key, ReadConfig)
+            );
+            Add(topic.Key, wanted, topic);
+        }
+    }
+
+    public override async Task<JsonNode> ExportAsync()
+    {
+        JsonObject topics = [];
+        foreach (TopicDefinition topic in (await Call.SendAsync(TopicApi.Definitions())).Items)
+        {
+            // A mirror and the schema registry create their topics themselves.
+            if (topic.Configs.GetValueOrDefault(TopicConfigs.Mirror, "") == "" && topic.Name != "_schemas")
+            {
+                topics[topic.Name] = new JsonObject
+                {
+                    ["partitions"] = topic.Partitions,
+                    ["replication_factor"] = topic.ReplicationFactor,
+                    ["configs"] = Settings.Export(topic.Configs.Where(config => config.Key != TopicConfigs.Mirror)),
+                };
+            }
+        }
+        return topics;
+    }
+
+    protected override async Task<IReadOnlyDictionary<string, TopicDefinition>> FindAsync(IReadOnlyList<string> names) =>
+        (await Call.SendAsync(TopicApi.Definitions())).Items.ToDictionary(topic => topic.Name);
+
+    protected override string IdentityOf(TopicDefinition present) => present.TopicId;
+
+    protected override async Task<Step> CreateAsync(string name, TopicCreation wanted)
+    {
+        ConfigBody[] configs = [.. wanted.Configs?.Select(config => new ConfigBody(config.Key, config.Value)) ?? []];
+        var check = new CreateTopicBody(name, wanted.Partitions, wanted.ReplicationFactor, Configs: configs, ValidateOnly: true);
+        KafkaTopic topic = await Call.SendAsync(v3 => v3.CreateTopic(), ApiClient.Json(check));
+        // A factor that is left out must stay so, because only then does it grow with the cluster.
+        wanted = wanted with { Partitions = topic.PartitionsCount };
+        return new(
+            StepKind.Create,
+            [
+                $"partitions: {topic.PartitionsCount}",
+                $"replication_factor: {topic.ReplicationFactor}",
+                .. Settings.Describe(wanted.Configs),
+            ],
+            async () => (await Call.SendAsync(TopicApi.Create(), ApiClient.Json(wanted))).TopicId
+        );
+    }
+
+    protected override async Task<Step?> ChangeAsync(string name, TopicCreation wanted, TopicDefinition present)
+    {
+        if (wanted.Partitions < present.Partitions)
+        {
+            throw Target.Obstacle(
+                $"It has {present.Partitions} partitions, and cannot have fewer. Write {present.Partitions} in the file."
+            );
+        }
+        if (wanted.ReplicationFactor is { } factor && factor != present.ReplicationFactor)
+        {
+            throw Target.Obstacle(
+                $"Its replication factor is {present.ReplicationFactor}, and only a reassignment changes that. "
+                    + $"Write {present.ReplicationFactor} in the file, or leave the factor out."
+            );
+        }
+        SortedDictionary<string, string?> changes = Settings.Compare(present.Configs, ConfigsFor(wanted, present));
+        bool grows = wanted.Partitions > present.Partitions;
+        if (changes.Count == 0 && !grows)
+        {
+            return null;
+        }
+        var body = new AlterConfigsBody([.. changes.Select(change => LossConfirmation.Change(change.Key, change.Value))]);
+        await (grows ? Target.RequireAsync("ALTER", topic: name) : Task.CompletedTask);
+        string?[] losses =
+        [
+            changes.Count > 0 ? (await Call.SendAsync(TopicApi.PreviewConfigs(name), ApiClient.Json(body))).Warning : null,
+            grows ? (await Call.SendAsync(TopicApi.Usage(name))).GrowthWarning : null,
+        ];
+        string[] growth = grows ? [$"partitions: {present.Partitions} -> {wanted.Partitions}"] : [];
+        return new Step(StepKind.Change, [.. growth, .. Settings.Describe(present.Configs, changes)], ChangeAsync)
+        {
+            Loss = string.Join(' ', losses.OfType<string>()) is { Length: > 0 } loss ? loss : null,
+        };
+
+        async Task ChangeAsync()
+        {
+            if (changes.Count > 0)
+            {
+                await Call.SendAsync(v3 => v3.AlterTopicConfigs(name), ApiClient.Json(body));
+            }
+            if (grows)
+            {
+                await Call.SendAsync(
+                    v3 => v3.GrowTopic(name, present.TopicId),
+                    ApiClient.Json(new PartitionCountBody(wanted.Partitions!.Value))
+                );
+            }
+        }
+    }
+
+    protected override async Task<Step> DeleteAsync(string name, TopicDefinition present)
+    {
+        await Target.RequireAsync("DELETE", topic: name);
+        if (Protection.IsOn(present.Configs))
+        {
+            throw Target.Obstacle(Protection.Refuse(name, "delete it"));
+        }
+        TopicUsage usage = await Call.SendAsync(TopicApi.Usage(name));
+        return usage.UndoMs == 0
+            ? throw Target.Obstacle("Its deletion could not be undone. List it again, or delete it with 'streamcoord topics delete'.")
+            : new Step(StepKind.Delete, [], () => Call.SendAsync(v3 => v3.RemoveTopic(name, present.TopicId)))
+            {
+                Remarks = [.. usage.DescribeDeletion()],
+            };
+    }
+
+    private static string ReadConfig(YamlValue config)
+    {
+        string value = Settings.Read(config);
+        config.Require(config.Key == TopicConfigs.Mirror ? $"Only the service sets {TopicConfigs.Mirror}. Remove it." : null);
+        config.Require(TopicConfigs.Check([new(config.Key, value)]) is { } problem ? problem + Units.DescribeFor(config.Key) : null);
+        return TopicConfigs.Find(config.Key)!.Clean(value);
+    }
+
+    // The service sets some configs itself, and would set them again if they were removed.
+    private static IReadOnlyDictionary<string, string> ConfigsFor(TopicCreation wanted, TopicDefinition present) =>
+        wanted
+            .Configs?.UnionBy(
+                present.Configs.Where(config =>
+                    config.Key == TopicConfigs.Mirror || (Protection.IsOn(wanted.Configs) && Protection.Pinned.Contains(config.Key))
+                ),
+                config => config.Key
+            )
+            .ToDictionary()
+        ?? present.Configs;
+}
