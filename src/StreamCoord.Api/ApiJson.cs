@@ -57,6 +57,7 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(Page<PlannedOffset>))]
 [JsonSerializable(typeof(Page<Quota>))]
 [JsonSerializable(typeof(Page<RoleSummary>))]
+[JsonSerializable(typeof(Page<TeamSummary>))]
 [JsonSerializable(typeof(SecurityCheck))]
 [JsonSerializable(typeof(Page<SessionSummary>))]
 [JsonSerializable(typeof(Page<Subject>))]
