@@ -5,8 +5,8 @@ namespace StreamCoord.Gateway.Kafka.Clients;
 /// <summary>The authorization checks used by handlers.</summary>
 internal static class Access
 {
-    /// <summary>The authorization error message, for responses that have a message field.</summary>
-    public const string Refusal = "Authorization failed: the ACLs do not allow this operation.";
+    /// <summary>The error message, for responses that have such a field. The error code names the resource's type.</summary>
+    public static string Refusal(AclOperation missing) => $"Authorization failed: the ACLs do not allow the operation {missing}.";
 
     /// <summary>Authorizes a topic operation. If false, respond with <see cref="ErrorCode.TopicAuthorizationFailed"/>.</summary>
     public static bool AllowsTopic(this IAccess access, AclOperation operation, string name) =>

@@ -31,11 +31,13 @@ internal sealed class ConfigAlteration(
         {
             ConfigResourceType.Topic => access.AllowsTopic(operation, resourceName)
                 ? null
-                : TopicReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal),
+                : TopicReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal(operation)),
             ConfigResourceType.Group => access.AllowsGroup(operation, resourceName)
                 ? null
-                : TopicReply.Refused(ErrorCode.GroupAuthorizationFailed, Access.Refusal),
-            _ => access.AllowsCluster(operation) ? null : TopicReply.Refused(ErrorCode.ClusterAuthorizationFailed, Access.Refusal),
+                : TopicReply.Refused(ErrorCode.GroupAuthorizationFailed, Access.Refusal(operation)),
+            _ => access.AllowsCluster(operation)
+                ? null
+                : TopicReply.Refused(ErrorCode.ClusterAuthorizationFailed, Access.Refusal(operation)),
         };
     }
 

@@ -14,6 +14,6 @@ internal static class AclAccess
     {
         return !access.IsLimited ? (ErrorCode.SecurityDisabled, "Authorization is disabled. Set StreamCoord:Authorization:Enabled to true.")
             : access.AllowsCluster(operation) ? (ErrorCode.None, null)
-            : (ErrorCode.ClusterAuthorizationFailed, Access.Refusal);
+            : (ErrorCode.ClusterAuthorizationFailed, Access.Refusal(operation));
     }
 }

@@ -18,7 +18,7 @@ internal sealed class AlterClientQuotasHandler(ISecurityStore store) : ApiHandle
         {
             StoreOutcome outcome = isAllowed
                 ? await AlterAsync(wanted, request.ValidateOnly)
-                : StoreOutcome.Refused(ErrorCode.ClusterAuthorizationFailed, Access.Refusal);
+                : StoreOutcome.Refused(ErrorCode.ClusterAuthorizationFailed, Access.Refusal(AclOperation.AlterConfigs));
             answers.Add(
                 new AlterClientQuotasResponse.EntryData
                 {

@@ -22,7 +22,7 @@ internal sealed class AlterPartitionReassignmentsHandler(IGrainFactory grains)
             : new AlterPartitionReassignmentsResponse
             {
                 ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed,
-                ErrorMessage = Access.Refusal,
+                ErrorMessage = Access.Refusal(AclOperation.Alter),
             };
     }
 

@@ -25,7 +25,7 @@ internal sealed class AlterUserScramCredentialsHandler(ISecurityStore store)
         {
             StoreOutcome outcome = isAllowed
                 ? await AlterAsync(user, request)
-                : StoreOutcome.Refused(ErrorCode.ClusterAuthorizationFailed, Access.Refusal);
+                : StoreOutcome.Refused(ErrorCode.ClusterAuthorizationFailed, Access.Refusal(AclOperation.Alter));
             answers.Add(
                 new UserAnswer
                 {

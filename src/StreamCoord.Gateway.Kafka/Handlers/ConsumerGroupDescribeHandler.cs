@@ -33,7 +33,7 @@ internal sealed class ConsumerGroupDescribeHandler(IGrainFactory grains)
         ConsumerGroupDescription group = access.CheckGroup(AclOperation.Describe, groupId) is { } refused
             ? ConsumerGroupDescription.Refused(
                 refused,
-                refused == ErrorCode.GroupAuthorizationFailed ? Access.Refusal : "The group id must not be empty.",
+                refused == ErrorCode.GroupAuthorizationFailed ? Access.Refusal(AclOperation.Describe) : "The group id must not be empty.",
                 groupId
             )
             : await grains.GetGrain<IConsumerGroupGrain>(groupId).DescribeConsumers();

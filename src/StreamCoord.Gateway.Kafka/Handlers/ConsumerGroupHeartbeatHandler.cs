@@ -29,7 +29,11 @@ internal sealed class ConsumerGroupHeartbeatHandler(IGrainFactory grains)
         }
         if (Refusal(request, context.Access) is { } refusal)
         {
-            return new ConsumerGroupHeartbeatResponse { ErrorCode = (short)refusal, ErrorMessage = Access.Refusal };
+            return new ConsumerGroupHeartbeatResponse
+            {
+                ErrorCode = (short)refusal,
+                ErrorMessage = Access.Refusal(refusal == ErrorCode.TopicAuthorizationFailed ? AclOperation.Describe : AclOperation.Read),
+            };
         }
         ConsumerHeartbeatReply reply = await grains
             .GetGrain<IConsumerGroupGrain>(request.GroupId)

@@ -25,7 +25,7 @@ internal sealed class CreatePartitionsHandler(IGrainFactory grains, TopicChanges
                     {
                         TopicReply reply =
                             !context.Access.AllowsTopic(AclOperation.Alter, same.Key)
-                                ? TopicReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal)
+                                ? TopicReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Alter))
                             : same.Count() == 1 ? await GrowAsync(same.First(), request.ValidateOnly, request.TimeoutMs, context)
                             : TopicReply.Refused(ErrorCode.InvalidRequest, "The request names the topic more than once.");
                         return new CreatePartitionsResponse.CreatePartitionsTopicResult

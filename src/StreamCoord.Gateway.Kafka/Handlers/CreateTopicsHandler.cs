@@ -38,7 +38,7 @@ internal sealed class CreateTopicsHandler(IGrainFactory grains, TopicChanges cha
     {
         if (!context.Access.Quiet.AllowsCluster(AclOperation.Create) && !context.Access.AllowsTopic(AclOperation.Create, wanted.Name))
         {
-            return Refuse(wanted.Name, ErrorCode.TopicAuthorizationFailed, Access.Refusal);
+            return Refuse(wanted.Name, ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Create));
         }
         // Scripts for Kafka create these in advance. The other internal names are refused, since a client would mean a topic of its own.
         if (wanted.Name is CoordinatorTopics.ConsumerOffsets or CoordinatorTopics.TransactionState)

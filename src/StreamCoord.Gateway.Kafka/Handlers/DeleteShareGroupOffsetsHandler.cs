@@ -29,7 +29,7 @@ internal sealed class DeleteShareGroupOffsetsHandler(IGrainFactory grains, Topic
         {
             GroupReply reply = context.Access.AllowsTopic(AclOperation.Read, topic)
                 ? await grains.GetGrain<IShareGroupGrain>(request.GroupId).Forget(topic)
-                : new(ErrorCode.TopicAuthorizationFailed, Access.Refusal);
+                : new(ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Read));
             if (reply.Error is not (ErrorCode.None or ErrorCode.UnknownTopicOrPartition or ErrorCode.TopicAuthorizationFailed))
             {
                 return new() { ErrorCode = (short)reply.Error, ErrorMessage = reply.Message };

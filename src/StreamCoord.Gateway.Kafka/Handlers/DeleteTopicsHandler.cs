@@ -73,7 +73,7 @@ internal sealed class DeleteTopicsHandler(IGrainFactory grains, TopicIdLookup to
             {
                 TopicId = topicId,
                 ErrorCode = (short)ErrorCode.TopicAuthorizationFailed,
-                ErrorMessage = Access.Refusal,
+                ErrorMessage = Access.Refusal(AclOperation.Describe),
             };
         }
         return name is null
@@ -94,7 +94,7 @@ internal sealed class DeleteTopicsHandler(IGrainFactory grains, TopicIdLookup to
             {
                 Name = name,
                 ErrorCode = (short)ErrorCode.TopicAuthorizationFailed,
-                ErrorMessage = Access.Refusal,
+                ErrorMessage = Access.Refusal(AclOperation.Delete),
             };
         }
         TopicReply found = await changes.FindAsync(name, timeoutMs);

@@ -22,7 +22,7 @@ internal sealed class DescribeClientQuotasHandler(ISecurityStore store)
     {
         (ErrorCode error, string? message) = context.Access.AllowsCluster(AclOperation.DescribeConfigs)
             ? Check(request)
-            : (ErrorCode.ClusterAuthorizationFailed, Access.Refusal);
+            : (ErrorCode.ClusterAuthorizationFailed, Access.Refusal(AclOperation.DescribeConfigs));
         if (error != ErrorCode.None)
         {
             return new DescribeClientQuotasResponse

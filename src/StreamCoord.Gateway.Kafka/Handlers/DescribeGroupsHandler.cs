@@ -25,7 +25,7 @@ internal sealed class DescribeGroupsHandler(IGrainFactory grains) : ApiHandler<D
     )
     {
         GroupDescription group = context.Access.CheckOffsetsOf(AclOperation.Describe, groupId) is { } refused
-            ? GroupDescription.Refused(refused, Access.Refusal, groupId)
+            ? GroupDescription.Refused(refused, Access.Refusal(AclOperation.Describe), groupId)
             : await grains.GetGrain<IConsumerGroupGrain>(GroupKey.Of(groupId)).Describe();
         // Older versions indicate a missing group only by its state (KIP-1043).
         ErrorCode error =

@@ -25,7 +25,7 @@ internal sealed class DescribeProducersHandler(IGrainFactory grains, PartitionLe
                         topic.PartitionIndexes.Select(partition =>
                             context.Access.AllowsTopic(AclOperation.Read, topic.Name)
                                 ? DescribeAsync(topic.Name, partition)
-                                : Task.FromResult(Refuse(partition, ErrorCode.TopicAuthorizationFailed, Access.Refusal))
+                                : Task.FromResult(Refuse(partition, ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Read)))
                         )
                     ),
                 })

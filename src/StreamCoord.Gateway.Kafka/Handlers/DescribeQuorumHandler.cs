@@ -28,7 +28,11 @@ internal sealed class DescribeQuorumHandler(IGrainFactory grains, IBrokers broke
     {
         if (!context.Access.AllowsCluster(AclOperation.Describe))
         {
-            return new DescribeQuorumResponse { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Access.Refusal };
+            return new DescribeQuorumResponse
+            {
+                ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed,
+                ErrorMessage = Access.Refusal(AclOperation.Describe),
+            };
         }
         PartitionAnswer log = await (quorum is null ? DescribeTreeAsync() : DescribeAsync(quorum));
         return new DescribeQuorumResponse

@@ -67,7 +67,7 @@ internal sealed class DescribeTopicPartitionsHandler(IGrainFactory grains, IBrok
             names.Select(name =>
                 access.AllowsTopic(AclOperation.Describe, name)
                     ? heard.FindListedAsync(name, () => TopicLookup.FindAsync(grains, name)).AsTask()
-                    : Task.FromResult(TopicReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal))
+                    : Task.FromResult(TopicReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Describe)))
             )
         );
         return names.Zip(replies);

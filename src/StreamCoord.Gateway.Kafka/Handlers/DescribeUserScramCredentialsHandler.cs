@@ -24,7 +24,7 @@ internal sealed class DescribeUserScramCredentialsHandler(ISecurityStore store)
             return new DescribeUserScramCredentialsResponse
             {
                 ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed,
-                ErrorMessage = Access.Refusal,
+                ErrorMessage = Access.Refusal(AclOperation.Describe),
             };
         }
         await store.Loaded;

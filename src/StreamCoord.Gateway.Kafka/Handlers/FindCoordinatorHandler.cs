@@ -63,9 +63,9 @@ internal sealed class FindCoordinatorHandler(ICoordinators coordinators, IBroker
         IAccess access = context.Access;
         return keyType is < 0 or >= ShareKeyType ? Refuse(ErrorCode.InvalidRequest, $"Coordinator key type {keyType} is not supported.")
             : keyType == TransactionKeyType && !access.AllowsTransactionalId(AclOperation.Describe, key)
-                ? Refuse(ErrorCode.TransactionalIdAuthorizationFailed, Access.Refusal)
+                ? Refuse(ErrorCode.TransactionalIdAuthorizationFailed, Access.Refusal(AclOperation.Describe))
             : keyType != TransactionKeyType && !access.AllowsGroup(AclOperation.Describe, key)
-                ? Refuse(ErrorCode.GroupAuthorizationFailed, Access.Refusal)
+                ? Refuse(ErrorCode.GroupAuthorizationFailed, Access.Refusal(AclOperation.Describe))
             : Reach(
                 coordinators.Find(
                     keyType == TransactionKeyType ? CoordinatorTopics.TransactionState : CoordinatorTopics.ConsumerOffsets,

@@ -21,7 +21,7 @@ internal sealed class ListPartitionReassignmentsHandler(IGrainFactory grains)
             : new ListPartitionReassignmentsResponse
             {
                 ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed,
-                ErrorMessage = Access.Refusal,
+                ErrorMessage = Access.Refusal(AclOperation.Describe),
             };
 
     // Unknown topics and partitions are omitted.

@@ -69,9 +69,9 @@ internal sealed class ProduceHandler(
             string? name = names is null ? topic.Name : names.GetValueOrDefault(topic.TopicId);
             AppendReply? refusal =
                 name is null ? AppendReply.Refused(ErrorCode.UnknownTopicId, "There is no topic with this id.")
-                : !mayUseId ? AppendReply.Refused(ErrorCode.TransactionalIdAuthorizationFailed, Access.Refusal)
+                : !mayUseId ? AppendReply.Refused(ErrorCode.TransactionalIdAuthorizationFailed, Access.Refusal(AclOperation.Write))
                 : !context.Access.AllowsTopic(AclOperation.Write, name)
-                    ? AppendReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal)
+                    ? AppendReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Write))
                 : null;
             foreach (ProduceRequest.PartitionProduceData partition in topic.PartitionData)
             {

@@ -31,7 +31,7 @@ internal sealed class ShareGroupDescribeHandler(IGrainFactory grains) : ApiHandl
             {
                 GroupId = id,
                 ErrorCode = (short)ErrorCode.TopicAuthorizationFailed,
-                ErrorMessage = Access.Refusal,
+                ErrorMessage = Access.Refusal(AclOperation.Describe),
             };
         }
         return new()

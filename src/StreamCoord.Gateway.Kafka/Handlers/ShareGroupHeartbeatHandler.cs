@@ -40,9 +40,9 @@ internal sealed class ShareGroupHeartbeatHandler(IGrainFactory grains) : ApiHand
     private static ConsumerHeartbeatReply? Refuse(ShareGroupHeartbeatRequest request, IAccess access) =>
         ShareIds.Check(request.GroupId) is { } problem ? ConsumerHeartbeatReply.Refused(ErrorCode.InvalidRequest, problem)
         : !access.AllowsGroup(AclOperation.Read, request.GroupId)
-            ? ConsumerHeartbeatReply.Refused(ErrorCode.GroupAuthorizationFailed, Access.Refusal)
+            ? ConsumerHeartbeatReply.Refused(ErrorCode.GroupAuthorizationFailed, Access.Refusal(AclOperation.Read))
         : (request.SubscribedTopicNames ?? []).All(topic => access.AllowsTopic(AclOperation.Describe, topic)) ? null
-        : ConsumerHeartbeatReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal);
+        : ConsumerHeartbeatReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Describe));
 
     private static ShareGroupHeartbeatResponse.TopicPartitionsData Translate(TopicPartitions topic) =>
         new() { TopicId = topic.TopicId.Value, Partitions = [.. topic.Partitions] };

@@ -23,7 +23,11 @@ internal sealed class StreamsGroupDescribeHandler(IGrainFactory grains) : ApiHan
     {
         if (access.CheckGroup(AclOperation.Describe, groupId) is { } refused)
         {
-            return Refuse(groupId, refused, refused == ErrorCode.InvalidGroupId ? "The group id must not be empty." : Access.Refusal);
+            return Refuse(
+                groupId,
+                refused,
+                refused == ErrorCode.InvalidGroupId ? "The group id must not be empty." : Access.Refusal(AclOperation.Describe)
+            );
         }
         StreamsGroupDescription group = await grains.GetGrain<IStreamsGroupGrain>(groupId).Describe();
         if (group.Error != ErrorCode.None)
@@ -32,7 +36,7 @@ internal sealed class StreamsGroupDescribeHandler(IGrainFactory grains) : ApiHan
         }
         if (!group.Topology.Topics.All(topic => access.AllowsTopic(AclOperation.Describe, topic)))
         {
-            return Refuse(groupId, ErrorCode.TopicAuthorizationFailed, Access.Refusal);
+            return Refuse(groupId, ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Describe));
         }
         return new Answer.DescribedGroup
         {

@@ -41,12 +41,12 @@ internal sealed class StreamsGroupHeartbeatHandler(IGrainFactory grains)
         }
         if (!context.Access.AllowsGroup(AclOperation.Read, request.GroupId))
         {
-            return StreamsHeartbeatReply.Refused(ErrorCode.GroupAuthorizationFailed, Access.Refusal);
+            return StreamsHeartbeatReply.Refused(ErrorCode.GroupAuthorizationFailed, Access.Refusal(AclOperation.Read));
         }
         StreamsHeartbeatRequest heartbeat = StreamsHeartbeats.Read(request, context.ClientId ?? "", $"/{context.ClientHost}");
         return (heartbeat.Topology?.Topics ?? []).All(topic => context.Access.AllowsTopic(AclOperation.Describe, topic))
             ? await grains.GetGrain<IStreamsGroupGrain>(request.GroupId).Heartbeat(heartbeat)
-            : StreamsHeartbeatReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal);
+            : StreamsHeartbeatReply.Refused(ErrorCode.TopicAuthorizationFailed, Access.Refusal(AclOperation.Describe));
     }
 
     private async Task<StreamsHeartbeatReply> CreateTopicsAsync(string groupId, StreamsHeartbeatReply reply, KafkaRequestContext context)

@@ -16,7 +16,7 @@ internal sealed class UnregisterBrokerHandler(IGrainFactory grains, IBrokers bro
     {
         var node = new NodeId(request.BrokerId);
         (ErrorCode error, string? message) =
-            !context.Access.AllowsCluster(AclOperation.Alter) ? (ErrorCode.ClusterAuthorizationFailed, Access.Refusal)
+            !context.Access.AllowsCluster(AclOperation.Alter) ? (ErrorCode.ClusterAuthorizationFailed, Access.Refusal(AclOperation.Alter))
             : brokers.Find(node) is not null ? (ErrorCode.InvalidRequest, $"Broker {node} is running. Stop it first.")
             : await IsUnknownAsync(node) ? (ErrorCode.BrokerIdNotRegistered, $"The cluster has no broker {node}.")
             : (ErrorCode.None, null);

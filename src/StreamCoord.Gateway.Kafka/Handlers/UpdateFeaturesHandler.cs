@@ -19,7 +19,11 @@ internal sealed class UpdateFeaturesHandler : ApiHandler<UpdateFeaturesRequest, 
         if (!context.Access.AllowsCluster(AclOperation.Alter))
         {
             return Task.FromResult(
-                new UpdateFeaturesResponse { ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed, ErrorMessage = Access.Refusal }
+                new UpdateFeaturesResponse
+                {
+                    ErrorCode = (short)ErrorCode.ClusterAuthorizationFailed,
+                    ErrorMessage = Access.Refusal(AclOperation.Alter),
+                }
             );
         }
         // One refusal fails the whole request, and some clients read only this error.

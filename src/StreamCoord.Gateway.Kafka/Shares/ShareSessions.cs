@@ -24,7 +24,7 @@ internal sealed class ShareSessions(ISharePartitions partitions, GroupOptions op
         refusal =
             ShareIds.Check(groupId, memberId) is { } problem ? new(ErrorCode.InvalidRequest, problem)
             : context.Access.AllowsGroup(AclOperation.Read, groupId!) ? GroupReply.Done
-            : new(ErrorCode.GroupAuthorizationFailed, Access.Refusal);
+            : new(ErrorCode.GroupAuthorizationFailed, Access.Refusal(AclOperation.Read));
         if (refusal.Error != ErrorCode.None)
         {
             return null;

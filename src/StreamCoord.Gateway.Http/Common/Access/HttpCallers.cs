@@ -42,13 +42,7 @@ internal static class HttpCallers
 
     /// <summary>Throws unless the caller may perform the operation on the cluster.</summary>
     public static void RequireCluster(this HttpContext context, AclOperation operation) =>
-        context.Require(
-            operation,
-            AclResourceType.Cluster,
-            AclPattern.ClusterName,
-            ErrorCode.ClusterAuthorizationFailed,
-            $"the cluster, which needs {operation}"
-        );
+        context.Require(operation, AclResourceType.Cluster, AclPattern.ClusterName, ErrorCode.ClusterAuthorizationFailed, "the cluster");
 
     /// <summary>The caller's principal, or null if access control is off.</summary>
     public static Principal? Caller(this HttpContext context) => context.Features.Get<HttpCaller>()?.Principal;
@@ -76,7 +70,7 @@ internal static class HttpCallers
                 caller.Store.Current.Acls,
                 caller.Options
             );
-            throw caller.Refuse(code, what);
+            throw caller.Refuse(code, $"{what}, which needs {operation}");
         }
     }
 }
