@@ -16,7 +16,7 @@ internal static class QuotaCommands
         Description = "Such as producer_byte_rate=1000000. An empty value removes the limit.",
         Arity = ArgumentArity.OneOrMore,
     };
-    private static readonly Option<string?> Principal = new("--principal") { Description = $"A user, or {Default}." };
+    private static readonly Option<string?> Principal = new("--principal") { Description = $"A user, Role:NAME, or {Default}." };
     private static readonly Option<string?> ClientId = new("--client-id") { Description = $"A client id, or {Default}." };
     private static readonly Option<string?> Address = new("--ip") { Description = $"A client address, or {Default}." };
 

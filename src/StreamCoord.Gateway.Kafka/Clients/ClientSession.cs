@@ -133,7 +133,7 @@ internal sealed partial class ClientSession
     }
 
     /// <summary>Returns the quota tracker for one request.</summary>
-    public RequestThrottle Throttle(string? clientId) => _security.Quotas.For(Principal.Name, clientId ?? "");
+    public RequestThrottle Throttle(string? clientId) => _security.Quotas.For(Principal.Name, clientId ?? "", Sasl.ClaimedRoles);
 
     [GeneratedRegex("([-_.]([0-9]|[0-9a-f]{8})|(?<=^.{64}).|[^ -~]).*", RegexOptions.Singleline)]
     private static partial Regex Instance();

@@ -6,7 +6,7 @@ namespace StreamCoord.Gateway.Kafka.Clients;
 /// Charges one request to the client's quotas and computes its throttle time (KIP-219): the longest delay that any quota requires.
 /// Thread-safe.
 /// </summary>
-internal sealed class RequestThrottle(ClientQuotas? quotas, string user, string clientId)
+internal sealed class RequestThrottle(ClientQuotas? quotas, string user, string clientId, IReadOnlySet<string>? claimed = null)
 {
     private static readonly TimeSpan ThreadDelayMax = TimeSpan.FromSeconds(1);
 
@@ -31,23 +31,23 @@ internal sealed class RequestThrottle(ClientQuotas? quotas, string user, string 
     }
 
     /// <summary>The maximum bytes that the quota allows in one fetch.</summary>
-    public long FetchBytesMax => quotas?.WindowBytes(user, clientId) ?? long.MaxValue;
+    public long FetchBytesMax => quotas?.WindowBytes(user, clientId, claimed) ?? long.MaxValue;
 
     /// <summary>Records bytes that are sent even above the quota, because their records are locked.</summary>
-    public void Delivered(long bytes) => Raise(quotas?.Record(QuotaKind.ConsumerByteRate, user, clientId, bytes) ?? TimeSpan.Zero);
+    public void Delivered(long bytes) => Raise(quotas?.Record(QuotaKind.ConsumerByteRate, user, clientId, bytes, claimed) ?? TimeSpan.Zero);
 
     /// <summary>Records produced bytes.</summary>
-    public void Produced(long bytes) => Raise(quotas?.Record(QuotaKind.ProducerByteRate, user, clientId, bytes) ?? TimeSpan.Zero);
+    public void Produced(long bytes) => Raise(quotas?.Record(QuotaKind.ProducerByteRate, user, clientId, bytes, claimed) ?? TimeSpan.Zero);
 
     /// <summary>
     /// Records fetched bytes. Returns false if they exceed the quota; the response is then empty and the client retries later.
     /// </summary>
     public bool TryFetch(long bytes)
     {
-        TimeSpan delay = quotas?.Record(QuotaKind.ConsumerByteRate, user, clientId, bytes) ?? TimeSpan.Zero;
+        TimeSpan delay = quotas?.Record(QuotaKind.ConsumerByteRate, user, clientId, bytes, claimed) ?? TimeSpan.Zero;
         if (delay > TimeSpan.Zero)
         {
-            quotas!.TakeBack(QuotaKind.ConsumerByteRate, user, clientId, bytes);
+            quotas!.TakeBack(QuotaKind.ConsumerByteRate, user, clientId, bytes, claimed);
             Raise(delay);
         }
         return delay == TimeSpan.Zero;
@@ -60,7 +60,7 @@ internal sealed class RequestThrottle(ClientQuotas? quotas, string user, string 
     /// <param name="isStrict">Whether the request version supports that error. Older versions succeed and are then throttled.</param>
     public bool TryMutate(double partitions, bool isStrict)
     {
-        (bool isTaken, TimeSpan wait) = quotas?.Mutate(user, clientId, partitions, isStrict) ?? (true, TimeSpan.Zero);
+        (bool isTaken, TimeSpan wait) = quotas?.Mutate(user, clientId, partitions, isStrict, claimed) ?? (true, TimeSpan.Zero);
         Raise(wait);
         return isTaken;
     }
@@ -77,7 +77,8 @@ internal sealed class RequestThrottle(ClientQuotas? quotas, string user, string 
                 QuotaKind.RequestPercentage,
                 user,
                 clientId,
-                quotas.Time.GetElapsedTime(begun).TotalSeconds * 100
+                quotas.Time.GetElapsedTime(begun).TotalSeconds * 100,
+                claimed
             );
             Raise(delay < ThreadDelayMax ? delay : ThreadDelayMax);
         }

@@ -6,6 +6,6 @@ namespace StreamCoord.Gateway.Kafka.Clients;
 internal static class Throttles
 {
     /// <summary>Returns the throttle for a request; <see cref="RequestThrottle.None"/> if no quotas are set.</summary>
-    public static RequestThrottle For(this ClientQuotas quotas, string user, string clientId) =>
-        quotas.IsEmpty ? RequestThrottle.None : new RequestThrottle(quotas, user, clientId);
+    public static RequestThrottle For(this ClientQuotas quotas, string user, string clientId, IReadOnlySet<string>? claimed = null) =>
+        quotas.IsEmpty ? RequestThrottle.None : new RequestThrottle(quotas, user, clientId, claimed);
 }

@@ -8,6 +8,7 @@ namespace StreamCoord.Security;
 /// Thread-safe.
 /// </summary>
 /// <remarks>
+/// A method's <c>claimed</c> has the roles in the user's token, which count like its assigned ones.
 /// Idle meters are evicted when there are many. Invariant: meters &lt;= meters used within <see cref="RateMeter.SamplesMax"/> seconds +
 /// <see cref="MetersBeforeSweep"/>.
 /// </remarks>
@@ -29,17 +30,17 @@ public sealed class ClientQuotas(ISecurityStore store, TimeProvider time)
     public bool IsEmpty => store.Current.Quotas.IsEmpty;
 
     /// <summary>Records usage and returns the client's throttle time.</summary>
-    public TimeSpan Record(QuotaKind kind, string user, string clientId, double amount) =>
-        Record(kind, store.Current.Quotas.Find(kind, user, clientId), amount);
+    public TimeSpan Record(QuotaKind kind, string user, string clientId, double amount, IReadOnlySet<string>? claimed = null) =>
+        Record(kind, Find(kind, user, clientId, claimed), amount);
 
     /// <summary>Records a new connection from an address and returns the throttle time.</summary>
     public TimeSpan RecordConnection(string ip) =>
         Record(QuotaKind.ConnectionCreationRate, store.Current.Quotas.Find(QuotaKind.ConnectionCreationRate, ip), 1);
 
     /// <summary>Subtracts usage that was recorded but did not occur.</summary>
-    public void TakeBack(QuotaKind kind, string user, string clientId, double amount)
+    public void TakeBack(QuotaKind kind, string user, string clientId, double amount, IReadOnlySet<string>? claimed = null)
     {
-        if (store.Current.Quotas.Find(kind, user, clientId) is { } quota)
+        if (Find(kind, user, clientId, claimed) is { } quota)
         {
             Meter meter = MeterOf(kind, quota.Sharing);
             lock (meter)
@@ -52,8 +53,8 @@ public sealed class ClientQuotas(ISecurityStore store, TimeProvider time)
     /// <summary>
     /// The most bytes a client can fetch at once without being throttled for longer than one window. Unlimited without a quota.
     /// </summary>
-    public long WindowBytes(string user, string clientId) =>
-        store.Current.Quotas.Find(QuotaKind.ConsumerByteRate, user, clientId) is { } quota
+    public long WindowBytes(string user, string clientId, IReadOnlySet<string>? claimed = null) =>
+        Find(QuotaKind.ConsumerByteRate, user, clientId, claimed) is { } quota
             ? (long)Math.Min(quota.Limit * RateMeter.WindowSecondsMin, long.MaxValue)
             : long.MaxValue;
 
@@ -61,14 +62,20 @@ public sealed class ClientQuotas(ISecurityStore store, TimeProvider time)
     /// Charges controller mutations to a client's token bucket. If the bucket is exhausted, a strict request is rejected; any other is
     /// accepted and throttled.
     /// </summary>
-    public (bool IsTaken, TimeSpan Wait) Mutate(string user, string clientId, double count, bool isStrict)
+    public (bool IsTaken, TimeSpan Wait) Mutate(
+        string user,
+        string clientId,
+        double count,
+        bool isStrict,
+        IReadOnlySet<string>? claimed = null
+    )
     {
         // An invalid partition count is rejected later, so do not charge for it.
         if (count is < 1 or > CreateTopicRequest.PartitionCountMax)
         {
             return (true, TimeSpan.Zero);
         }
-        if (store.Current.Quotas.Find(QuotaKind.ControllerMutationRate, user, clientId) is not { } quota)
+        if (Find(QuotaKind.ControllerMutationRate, user, clientId, claimed) is not { } quota)
         {
             return (true, TimeSpan.Zero);
         }
@@ -77,6 +84,17 @@ public sealed class ClientQuotas(ISecurityStore store, TimeProvider time)
         {
             return isStrict ? meter.Bucket.TryTake(count, quota.Limit, Now()) : (true, meter.Bucket.Take(count, quota.Limit, Now()));
         }
+    }
+
+    private (double Limit, QuotaEntity Sharing)? Find(QuotaKind kind, string user, string clientId, IReadOnlySet<string>? claimed)
+    {
+        (AclSet acls, _, QuotaTable quotas) = store.Current;
+        return quotas.Find(
+            kind,
+            user,
+            clientId,
+            quotas.HasRoles ? acls.RequesterOf($"{Principal.UserType}:{user}", AclRule.AnyHost, claimed) : default
+        );
     }
 
     private TimeSpan Record(QuotaKind kind, (double Limit, QuotaEntity Sharing)? quota, double amount)

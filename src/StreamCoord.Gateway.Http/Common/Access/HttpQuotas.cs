@@ -38,7 +38,7 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
     public void TakeMutations(HttpContext context, int partitionCount)
     {
         string user = (context.Caller() ?? Principal.Anonymous).Name;
-        (bool isTaken, TimeSpan wait) = quotas.Mutate(user, NoClientId, partitionCount, isStrict: true);
+        (bool isTaken, TimeSpan wait) = quotas.Mutate(user, NoClientId, partitionCount, isStrict: true, RolesOf(context));
         if (!isTaken)
         {
             throw Throttled(QuotaKind.ControllerMutationRate, user, wait);
@@ -49,8 +49,11 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
     public TransferGuard CreateGuard(HttpContext context, RecordTransfer transfer)
     {
         string user = (context.Caller() ?? Principal.Anonymous).Name;
-        return new TransferGuard(context, authentication, bytes => quotas.Record(transfer.Kind, user, NoClientId, bytes), time);
+        IReadOnlySet<string>? roles = RolesOf(context);
+        return new TransferGuard(context, authentication, bytes => quotas.Record(transfer.Kind, user, NoClientId, bytes, roles), time);
     }
+
+    private static IReadOnlySet<string>? RolesOf(HttpContext context) => context.Features.Get<HttpCaller>()?.ClaimedRoles;
 
     private static RequestException Throttled(QuotaKind kind, string user, TimeSpan wait) =>
         new(
@@ -66,11 +69,11 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
     private async Task ServeGuardedAsync(HttpContext context, RequestDelegate next, RecordTransfer? transfer, string user)
     {
         IHttpResponseBodyFeature? unguarded = context.Features.Get<IHttpResponseBodyFeature>();
-        TimeSpan wait = quotas.Record(QuotaKind.RequestPercentage, user, NoClientId, 0);
+        TimeSpan wait = quotas.Record(QuotaKind.RequestPercentage, user, NoClientId, 0, RolesOf(context));
         wait = wait < WaitMax ? wait : WaitMax;
         if (transfer is not null)
         {
-            TimeSpan ofBytes = quotas.Record(transfer.Kind, user, NoClientId, 0);
+            TimeSpan ofBytes = quotas.Record(transfer.Kind, user, NoClientId, 0, RolesOf(context));
             if (ofBytes > WaitMax)
             {
                 throw Throttled(transfer.Kind, user, ofBytes);
@@ -84,7 +87,7 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
         }
         long begun = time.GetTimestamp();
         Task served = next(context);
-        quotas.Record(QuotaKind.RequestPercentage, user, NoClientId, time.GetElapsedTime(begun).TotalSeconds * 100);
+        quotas.Record(QuotaKind.RequestPercentage, user, NoClientId, time.GetElapsedTime(begun).TotalSeconds * 100, RolesOf(context));
         try
         {
             await served;
