@@ -197,6 +197,7 @@ internal static class CommandLine
         Add(root, ConnectCommand.All());
         Add(root, UserCommands.All());
         Add(root, RoleCommands.All());
+        Add(root, TeamCommands.All());
         Add(root, AclCommands.All());
         Add(root, TokenCommands.All());
         Add(root, QueueCommands.All());

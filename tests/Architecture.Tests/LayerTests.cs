@@ -25,6 +25,7 @@ public sealed partial class LayerTests
         "Features/Backups",
         "Features/Undo",
         "Features/Figures",
+        "Features/Teams",
         "Features/Limits",
         "Features/Problems",
         "Features/Logging",

@@ -1,4 +1,6 @@
 using Microsoft.Playwright;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Client;
 using StreamCoord.TestSupport;
 using StreamCoord.Topics;
@@ -39,6 +41,20 @@ public sealed class AdministrationTests(SampleCluster sample)
         await tab.SubmitAsync("Delete znode");
         await tab.ShowsAsync("The root stays.");
         Assert.Null(await sample.Api.FindAsync("/v1/znodes/branch", Stop));
+    }
+
+    [Fact]
+    public async Task ATopic_LeadsToItsTeam_WithItsUse()
+    {
+        await sample.Api.SendAsync(HttpMethod.Put, "/v1/teams/crew", ApiClient.Json(new TeamDefinition("crew.", MaxPartitions: 5)), Stop);
+        await sample.Server.Client.Topics.CreateAsync("crew.shifts", 2, cancellationToken: Stop);
+        await using Tab tab = await sample.OpenAsync("topics?filter=crew.");
+
+        await tab.ShowsAsync("Team crew");
+        await tab.ClickAsync("crew.shifts");
+        await tab.Page.GetByRole(AriaRole.Link, new() { Name = "crew", Exact = true }).ClickAsync();
+
+        await Expect(tab.Rows("Teams")).ToContainTextAsync(["2 of 5"]);
     }
 
     [Fact]

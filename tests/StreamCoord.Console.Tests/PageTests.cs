@@ -46,6 +46,7 @@ public sealed class PageTests(SampleCluster sample)
         ("filtered-changes", "changes?filter=/shop", "/shop/config"),
         ("access", "access", "Authorization is off"),
         ("roles", "access?tab=roles", "operator"),
+        ("teams", "access?tab=teams", "Teams"),
         ("ports", "access?tab=ports", "zookeeper"),
         ("tokens", "access?tab=tokens", "No delegation tokens"),
     ];

@@ -27,6 +27,9 @@ internal static class SubjectKinds
     /// <summary>The quotas of an entity.</summary>
     public const string Quota = "quota";
 
+    /// <summary>A team.</summary>
+    public const string Team = "team";
+
     /// <summary>A delegation token, by id.</summary>
     public const string Token = "token";
 

@@ -24,7 +24,7 @@ public sealed record Identity(
 }
 
 /// <summary>A role, with the users who are assigned it and the number of ACLs that name it.</summary>
-/// <param name="Allows">What a ready role allows without ACLs; otherwise null.</param>
+/// <param name="Allows">What a ready role or a team allows without ACLs; otherwise null.</param>
 public sealed record RoleSummary(string Name, IReadOnlyList<string> Users, int Acls, string? Allows);
 
 /// <summary>The OpenID provider's sign-in page. The caller adds its redirect_uri, state and code_challenge to the query.</summary>

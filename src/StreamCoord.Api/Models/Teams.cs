@@ -16,7 +16,22 @@ public sealed record TeamDefinition(
 
 /// <summary>A team, whose name is that of its role.</summary>
 /// <param name="Members">The users who are assigned the role. A token can claim it too.</param>
-public sealed record TeamSummary(string Name, TeamDefinition Definition, IReadOnlyList<string> Members, TeamUse Use);
+public sealed record TeamSummary(string Name, TeamDefinition Definition, IReadOnlyList<string> Members, TeamUse Use)
+{
+    /// <summary>Its partitions with their limit, for people.</summary>
+    public string DescribePartitions() =>
+        Amounts.Count(Use.Partitions) + (Definition.MaxPartitions is { } max ? $" of {Amounts.Count(max)}" : "");
+
+    /// <summary>Its stored bytes with their limit, for people.</summary>
+    public string DescribeStored() =>
+        (Use.Unmeasured > 0 ? "at least " : "")
+        + Amounts.Size(Use.StoredBytes)
+        + (Definition.MaxStoredBytes is { } max ? $" of {Amounts.Size(max)}" : "")
+        + (Use.IsFull ? " (full)" : "");
+
+    /// <summary>Its limit of retention, for people.</summary>
+    public string DescribeRetention() => Definition.MaxRetentionMs is { } max ? $"at most {Amounts.Duration(max / 1_000.0)}" : "any";
+}
 
 /// <summary>What the topics with a team's prefix use.</summary>
 /// <param name="Unmeasured">The partitions whose leader has not reported its log. The stored bytes leave them out.</param>

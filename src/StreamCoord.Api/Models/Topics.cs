@@ -35,6 +35,9 @@ public sealed record TopicSummary(
 
     /// <summary>Which of compacted, tiered, mirrored, znode-changes, dead-letters, key-index and schema apply. Null if unknown.</summary>
     public IReadOnlyList<string>? Traits { get; init; }
+
+    /// <summary>The team that owns its name, or null.</summary>
+    public string? Team { get; init; }
 }
 
 /// <summary>

@@ -63,7 +63,7 @@ internal sealed class PageUrl(string relative, TimeZoneInfo localZone)
             "schema" when subject.Name is "" or [.., ':'] => To("schemas"),
             "topic" or "group" or "session" or "schema" or "queue" => To(subject.Kind, ("name", subject.Name)),
             "znode" => To("znodes", ("name", subject.Name)),
-            "user" or "token" or "acl" or "quota" => To("access", ("tab", $"{subject.Kind}s")),
+            "user" or "token" or "acl" or "quota" or "team" => To("access", ("tab", $"{subject.Kind}s")),
             "subscription" => To("clients", ("tab", "subscriptions")),
             "mirror" => To("mirrors"),
             "tier" => To("tier"),

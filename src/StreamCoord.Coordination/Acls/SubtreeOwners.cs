@@ -14,6 +14,9 @@ public static class SubtreeOwners
     /// <summary>The beginning of the id in an owner's entry.</summary>
     public const string Prefix = "Owner:";
 
+    /// <summary>The beginning of an owner that is a team. Its members are admitted by their grant, which ends with the team.</summary>
+    public const string TeamPrefix = "Role:";
+
     /// <summary>Returns the top-level znode of a path.</summary>
     public static ReadOnlySpan<char> TopOf(ReadOnlySpan<char> path) =>
         path[1..].IndexOf('/') is >= 0 and var end ? path[..(end + 1)] : path;
@@ -74,7 +77,9 @@ public static class SubtreeOwners
             return acl;
         }
         AclEntry? given = Find(acl);
-        owner = NameIn(acl) ?? (isTop && acl.Any(IsNoOwner) ? null : owner);
+        // An import asks for no owner, which must not open a team's subtree.
+        bool isDisowned = isTop && acl.Any(IsNoOwner) && owner?.StartsWith(TeamPrefix, StringComparison.Ordinal) != true;
+        owner = NameIn(acl) ?? (isDisowned ? null : owner);
         AclEntry[] others = [.. acl.Where(entry => !IsOwner(entry))];
         ZNodePermissions shared = others.Any(AclRules.IsWorld)
             ? others.Where(AclRules.IsWorld).Aggregate(ZNodePermissions.None, (all, entry) => all | entry.Permissions)

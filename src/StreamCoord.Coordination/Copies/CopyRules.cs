@@ -76,6 +76,10 @@ public static class CopyRules
             (ZNodeError error, string message) = subtrees.Explain(parent.Image.Acl, ZNodePermissions.Create, caller.Identities, parentPath);
             throw new CopyRefusedException(error, message);
         }
+        if (parentPath == ZNodePath.Root && subtrees?.RefuseCreation(caller, root) is { } reserved)
+        {
+            throw new CopyRefusedException(reserved.Error, reserved.Message);
+        }
         if (!hold.Replaces && tree.Find(root) is not null)
         {
             throw new CopyRefusedException(ZNodeError.NodeExists, $"{root} already exists here. Delete it, or choose another path.");

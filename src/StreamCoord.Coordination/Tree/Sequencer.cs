@@ -307,6 +307,10 @@ public sealed class Sequencer
         {
             return denied;
         }
+        if (!exists && parentPath == ZNodePath.Root && Subtrees?.RefuseCreation(caller, path) is { } reserved)
+        {
+            return Refuse(reserved);
+        }
         if (IsSequential(create.Mode) && Wrapping.IsSequenceUsedUp(parent.Counters.Cversion))
         {
             return Refuse(

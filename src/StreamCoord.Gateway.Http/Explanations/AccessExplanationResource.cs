@@ -38,7 +38,10 @@ internal sealed class AccessExplanationResource(
         AclSet acls = store.Current.Acls;
         Requester requester = acls.RequesterOf($"{request.Principal}", request.Host, request.ClaimedRoles);
         AclBinding[] own = [.. request.FindAcls(acls).Where(acl => acl.Rule.IsAbout(requester with { Host = acl.Rule.Host }))];
-        List<string> evidence = [.. own.Take(AclsMax).Select(acl => $"ACL: {AccessRequest.Describe(acl)}.")];
+        List<string> evidence =
+        [
+            .. own.Take(AclsMax).Select(acl => $"{(acls.FindTeam(acl) is null ? "ACL" : "From a team")}: {AccessRequest.Describe(acl)}."),
+        ];
         if (requester.Roles.Any())
         {
             evidence.Add($"Roles: {string.Join(", ", requester.Roles.Select(role => role[Role.Prefix.Length..]))}.");

@@ -3,29 +3,39 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
 
-/// <summary><c>/v1/roles</c>. A role exists while it is ready, assigned or named by an ACL. Thread-safe.</summary>
+/// <summary><c>/v1/roles</c>. A role exists while it is ready, a team, assigned or named by an ACL. Thread-safe.</summary>
 internal sealed class RoleResource(ISecurityStore store)
 {
+    /// <summary>Returns the names of the assigned users, by the role's principal.</summary>
+    public static ILookup<string, string> UsersByRole(AclSet acls) =>
+        acls
+            .Roles.SelectMany(user => user.Value, (user, role) => (Role: role, User: Principal.TryParse(user.Key)!.Name))
+            .ToLookup(each => each.Role, each => each.User);
+
     public Task<Page<RoleSummary>> ListAsync()
     {
         AclSet acls = store.Current.Acls;
-        ILookup<string, string> users = acls
-            .Roles.SelectMany(user => user.Value, (user, role) => (Role: role, User: Principal.TryParse(user.Key)!.Name))
-            .ToLookup(each => each.Role, each => each.User);
+        ILookup<string, string> users = UsersByRole(acls);
+        Dictionary<string, string> allowed = new([
+            .. Role.Ready,
+            .. acls.Teams.All.Select(team =>
+                KeyValuePair.Create(team.Principal, $"Manages the team's names, which begin with '{team.Prefix}'.")
+            ),
+        ]);
         ILookup<string, AclBinding> rules = acls
             .All.Where(acl => acl.Rule.Principal.StartsWith(Role.Prefix, StringComparison.Ordinal))
             .ToLookup(acl => acl.Rule.Principal);
         RoleSummary[] all =
         [
-            .. Role
-                .Ready.Keys.Union(users.Select(role => role.Key))
+            .. allowed
+                .Keys.Union(users.Select(role => role.Key))
                 .Union(rules.Select(role => role.Key))
                 .Order(StringComparer.Ordinal)
                 .Select(role => new RoleSummary(
                     role[Role.Prefix.Length..],
                     [.. users[role].Order(StringComparer.Ordinal)],
                     rules[role].Count(),
-                    Role.Ready.GetValueOrDefault(role)
+                    allowed.GetValueOrDefault(role)
                 )),
         ];
         return Task.FromResult(new Page<RoleSummary>(all, all.Length));

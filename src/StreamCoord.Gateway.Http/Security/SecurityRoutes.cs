@@ -5,7 +5,7 @@ using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
 
-/// <summary>The routes of ACLs, users, roles, delegation tokens, signing in and quotas.</summary>
+/// <summary>The routes of ACLs, users, roles, teams, delegation tokens, signing in and quotas.</summary>
 internal static class SecurityRoutes
 {
     private const string Json = "application/json";
@@ -26,6 +26,7 @@ internal static class SecurityRoutes
         MapAcls(routes);
         MapUsers(routes);
         MapRoles(routes);
+        MapTeams(routes);
         MapTokens(routes);
         MapLogin(routes);
         MapQuotas(routes);
@@ -148,6 +149,37 @@ internal static class SecurityRoutes
         );
         routes.Map("PUT", Assignment, context => roles.AlterAsync(context, isAssigned: true), "Users", "Assign a role", change);
         routes.Map("DELETE", Assignment, context => roles.AlterAsync(context, isAssigned: false), "Users", "Revoke a role", change);
+    }
+
+    private static void MapTeams(IEndpointRouteBuilder routes)
+    {
+        const string Tag = "Users";
+        const string Team = "/v1/teams/{team}";
+        object[] change = [new ClusterNeeds(AclOperation.Alter), new ApiAnswer(StatusCodes.Status204NoContent, null, "Committed.")];
+        routes.MapQuery(
+            "/v1/teams",
+            context => context.Create<TeamResource>().ListAsync(context),
+            Tag,
+            "List the teams that the caller may see, with their use",
+            ListQuery.Parameters
+        );
+        routes.MapQuery(Team, context => context.Create<TeamResource>().GetAsync(context), Tag, "Describe a team, with its use");
+        routes.Map(
+            "PUT",
+            Team,
+            context => context.Create<TeamResource>().PutAsync(context),
+            Tag,
+            "Create a team, or replace its definition",
+            [.. change, ApiBody.Of<TeamDefinition>(), new ApiParameter("dry_run", ParameterKind.Flag, "true to check without writing.")]
+        );
+        routes.Map(
+            "DELETE",
+            Team,
+            context => context.Create<TeamResource>().DeleteAsync(context),
+            Tag,
+            "Delete a team, and keep its topics and znodes",
+            change
+        );
     }
 
     private static void MapTokens(IEndpointRouteBuilder routes)

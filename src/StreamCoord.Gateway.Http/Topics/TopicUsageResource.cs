@@ -21,7 +21,8 @@ internal sealed class TopicUsageResource(
     ISchemaRegistry? registry = null,
     ITables? tables = null,
     IUndoPeriod? undo = null,
-    ISharePartitions? shares = null
+    ISharePartitions? shares = null,
+    ISecurityStore? security = null
 )
 {
     // The picture is still useful while a leader is down.
@@ -65,6 +66,7 @@ internal sealed class TopicUsageResource(
 
     public async Task<TopicSummary> AddTraitsAsync(TopicSummary summary)
     {
+        summary = summary with { Team = security?.Current.Acls.Teams.OfTopic(summary.Name)?.Name };
         TopicReply? reply = await TryAsync(grains.GetGrain<ITopicGrain>(summary.Name).Describe());
         if ((reply?.EffectiveConfigs ?? reply?.Topic?.Configs) is not { } configs)
         {

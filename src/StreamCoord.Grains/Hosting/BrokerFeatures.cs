@@ -20,6 +20,7 @@ using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Shares;
 using StreamCoord.Grains.Startup;
 using StreamCoord.Grains.Tables;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Grains.Tiering;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.Transactions;
@@ -42,6 +43,7 @@ internal static class BrokerFeatures
         new MirrorsFeature(),
         new TablesFeature(),
         new FiguresFeature(),
+        new TeamsFeature(),
         new LimitsFeature(),
         new ProblemsFeature(),
         new LoggingFeature(),

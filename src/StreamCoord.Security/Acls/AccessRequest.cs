@@ -37,6 +37,7 @@ public sealed record AccessRequest(Principal Principal, string Host, AclOperatio
         string reason =
             !options.Enabled ? "authorization is off"
             : options.IsSuperUser(principal) ? "it is a super user"
+            : deciding is not null && acls.FindTeam(deciding) is { } team ? $"it is a member of the team '{team.Name}'"
             : deciding is not null ? $"of the ACL '{Describe(deciding)}'"
             : isAllowed && Role.FindReady(requester, options, Operation, Type, Name) is { } role
                 ? $"it has the ready role '{role[Role.Prefix.Length..]}'"

@@ -1,15 +1,23 @@
 namespace StreamCoord.Security;
 
-/// <summary>A snapshot of all ACLs, indexed by resource name, and of the users' roles. Immutable.</summary>
+/// <summary>A snapshot of all ACLs, indexed by resource name, and of the users' roles and the teams. Immutable.</summary>
+/// <remarks>The rules that follow from teams take part in every decision, but are not among <see cref="All"/>.</remarks>
 public sealed class AclSet
 {
+    private readonly Dictionary<AclPattern, PatternRules> _stored;
     private readonly Dictionary<AclPattern, PatternRules> _rules;
     private readonly Dictionary<AclResourceType, int[]> _prefixLengths;
 
     /// <summary>Builds the index, ignoring patterns without rules.</summary>
-    public AclSet(IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> rules)
+    public AclSet(IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> rules, TeamSet? teams = null)
     {
-        _rules = rules.Where(one => one.Value.Count > 0).ToDictionary(one => one.Key, one => new PatternRules(one.Value));
+        Teams = teams ?? TeamSet.Empty;
+        _stored = rules.Where(one => one.Value.Count > 0).ToDictionary(one => one.Key, one => new PatternRules(one.Value));
+        _rules = Teams.All is [] ? _stored : new(_stored);
+        foreach ((AclPattern pattern, AclRule rule) in Teams.All.SelectMany(team => team.Acls))
+        {
+            _rules[pattern] = new PatternRules([.. _stored.GetValueOrDefault(pattern) ?? Enumerable.Empty<AclRule>(), rule]);
+        }
         _prefixLengths = _rules
             .Keys.Where(pattern => pattern.PatternType == AclPatternType.Prefixed)
             .GroupBy(pattern => pattern.ResourceType)
@@ -22,8 +30,11 @@ public sealed class AclSet
     /// <summary>The assigned roles by user, both as principals.</summary>
     public IReadOnlyDictionary<string, IReadOnlySet<string>> Roles { get; init; } = new Dictionary<string, IReadOnlySet<string>>();
 
-    /// <summary>Every rule.</summary>
-    public IEnumerable<AclBinding> All => _rules.SelectMany(one => one.Value.Select(rule => new AclBinding(one.Key, rule)));
+    /// <summary>The teams.</summary>
+    public TeamSet Teams { get; }
+
+    /// <summary>Every stored rule.</summary>
+    public IEnumerable<AclBinding> All => _stored.SelectMany(one => one.Value.Select(rule => new AclBinding(one.Key, rule)));
 
     /// <summary>The rules whose host no client can match.</summary>
     public IReadOnlyList<AclBinding> WithInvalidHost => field ??= [.. All.Where(acl => !acl.Rule.HasValidHost)];
@@ -43,6 +54,10 @@ public sealed class AclSet
     /// <summary>Adds a user's assigned roles to those of its token.</summary>
     public Requester RequesterOf(string principal, string host, IReadOnlySet<string>? claimed = null) =>
         new(principal, host, RespelledRoles.GetValueOrDefault(principal) ?? Roles.GetValueOrDefault(principal), claimed);
+
+    /// <summary>Returns the team that a rule follows from, or null.</summary>
+    public Team? FindTeam(AclBinding acl) =>
+        Teams.All.FirstOrDefault(team => team.Principal == acl.Rule.Principal && team.Acls.Contains(acl));
 
     /// <summary>The patterns of a type with their rules.</summary>
     public IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> OfType(AclResourceType type) =>

@@ -78,7 +78,7 @@ public static class ServiceZNodes
         new("/streamcoord/votes/{vote}", "an open transaction; only its producer knows the name") { Create = ZNodeRight.None },
         new("/streamcoord/votes/{vote}/vote", "the transaction's outcome") { Create = ZNodeRight.None },
         new("/streamcoord/watchers/{watch}", "a watch of a grain or an observer; deletion ends it") { Delete = AlterCluster },
-        new("/streamcoord/**", "topics, the latest backup, producer ids, schema ids"),
+        new("/streamcoord/**", "topics, teams, the latest backup, producer ids, schema ids"),
         new("/zookeeper", "system znodes") { SetData = ZNodeRight.None, SetAcl = AlterCluster },
         new("/zookeeper/config", "the server list for clients"),
         new(ServiceRoot.PointerPath, "the value of `ZNodes:ServiceRoot`, unless it is `/`"),

@@ -18,7 +18,7 @@ public sealed class ScriptGuardTests(UndoSite fixture) : IClassFixture<UndoSite>
         schemas check, schemas describe, schemas diff, schemas get, schemas list, schemas sample, search, security check, sessions list,
         storage print, tables attach, tables describe, tables list, tables rows, tables verify, tier status, tokens list, topics describe,
         topics export, topics list, topics offsets, topics verify, users list, znodes compare, znodes export, znodes find, znodes get,
-        znodes getAcl, znodes history, znodes ls, znodes stat, znodes watch, znodes watchers
+        znodes getAcl, znodes history, znodes ls, znodes stat, znodes watch, znodes watchers, teams describe, teams list
         """;
 
     /// <summary>They add or move data, or do the work of a consumer, and remove nothing.</summary>
@@ -35,7 +35,8 @@ public sealed class ScriptGuardTests(UndoSite fixture) : IClassFixture<UndoSite>
         cluster balance mode, cluster balance pause, cluster balance release, cluster balance resume, cluster balance throttle,
         cluster log-levels, cluster remove, cluster replace, groups delete, groups reset-offsets, mirror alter, mirror delete,
         mirror pause, mirror resume, queues delete, queues reset, quotas set, roles assign, roles revoke, schemas config, tokens renew,
-        tokens revoke, users delete, users set, znodes delete, znodes deleteall, znodes import, znodes restore, znodes set, znodes setAcl
+        tokens revoke, users delete, users set, znodes delete, znodes deleteall, znodes import, znodes restore, znodes set, znodes setAcl,
+        teams delete, teams set
         """;
 
     /// <summary>It only reports the loss, unless it gets --accept-loss.</summary>

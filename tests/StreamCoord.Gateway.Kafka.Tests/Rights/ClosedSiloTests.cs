@@ -166,6 +166,7 @@ public sealed class ClosedSiloTests : IAsyncLifetime
             $"{cluster}/consumer-groups/{name}/consumers",
             "/v1/users",
             "/v1/roles",
+            "/v1/teams",
             "/v1/mirrors",
             "/v1/client-subscriptions",
             "/subjects",

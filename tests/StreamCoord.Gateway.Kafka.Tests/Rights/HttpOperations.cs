@@ -152,6 +152,10 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/roles: Describe Cluster
         PUT /v1/roles/{role}/users/{user}: Alter Cluster
         DELETE /v1/roles/{role}/users/{user}: Alter Cluster
+        GET /v1/teams: open
+        GET /v1/teams/{team}: Describe Cluster
+        PUT /v1/teams/{team}: Alter Cluster
+        DELETE /v1/teams/{team}: Alter Cluster
         GET /v1/users: Describe Cluster
         PUT /v1/users/{user}: Alter Cluster
         DELETE /v1/users/{user}: Alter Cluster
@@ -438,6 +442,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
             .Replace("{consumer}", "c", StringComparison.Ordinal)
             .Replace("{user}", "nobody", StringComparison.Ordinal)
             .Replace("{role}", "idler", StringComparison.Ordinal)
+            .Replace("{team}", name, StringComparison.Ordinal)
             .Replace("{subscription}", name, StringComparison.Ordinal)
             .Replace("{token}", name, StringComparison.Ordinal)
             .Replace("{instance}", "i", StringComparison.Ordinal)

@@ -1,6 +1,7 @@
 using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Partitions;
+using StreamCoord.Security;
 using StreamCoord.Server;
 using StreamCoord.TestSupport;
 using StreamCoord.Topics;
@@ -29,8 +30,11 @@ public sealed class IdleJobTests
             .Services.GetRequiredService<IGrainFactory>()
             .GetGrain<IPartitionGrain>($"{new TopicPartition("changes", 0)}")
             .Describe();
-        await WaitForFastJobsAsync("ChangeFeeds", "MovedKeyProblems", "TableJob");
+        ITeams teams = server.Services.GetRequiredService<ITeams>();
+        await teams.SetAsync(new("shop", "shop.") { MaxStoredBytes = 1 }, isDryRun: false);
+        await WaitForFastJobsAsync("ChangeFeeds", "MovedKeyProblems", "TableJob", "TeamSpace");
 
+        await teams.SetAsync(new("shop", "shop."), isDryRun: false);
         await server.Client.Topics.DeleteAsync("rows", stop);
         await server.Client.Topics.DeleteAsync("changes", stop);
         await WaitForFastJobsAsync();

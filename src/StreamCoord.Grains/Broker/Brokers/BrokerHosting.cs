@@ -5,6 +5,7 @@ using StreamCoord.Grains.Migrations;
 using StreamCoord.Grains.Replicas;
 using StreamCoord.Grains.Security;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Grains.ZNodes.Changes;
 using StreamCoord.Security;
@@ -91,6 +92,7 @@ internal static class BrokerHosting
         services.AddSingleton<IRemoteConfigs, RemoteConfigs>();
         services.AddSingleton<IBrokers>(provider => provider.GetRequiredService<BrokerDirectory>());
         services.AddParticipant<BrokerDirectory>();
+        services.AddSingleton<TeamReader>().AddSingleton<TeamPartitions>();
         services.AddSingleton<TopicStore>();
         services.AddSingleton<MetadataServices>();
         services.AddSingleton<Metadata>();

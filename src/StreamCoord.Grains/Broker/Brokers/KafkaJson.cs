@@ -1,6 +1,7 @@
 using System.Text.Json.Serialization;
 using StreamCoord.Grains.Migrations;
 using StreamCoord.Grains.Security;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Grains.Topics;
 
 namespace StreamCoord.Grains.Brokers;
@@ -16,6 +17,7 @@ namespace StreamCoord.Grains.Brokers;
 [JsonSerializable(typeof(ControllerNode))]
 [JsonSerializable(typeof(EntityConfigNode))]
 [JsonSerializable(typeof(PartitionStateNode))]
+[JsonSerializable(typeof(TeamsNode))]
 [JsonSerializable(typeof(TopicConfigNode))]
 [JsonSerializable(typeof(TopicNode))]
 [JsonSerializable(typeof(TopicRecordNode))]

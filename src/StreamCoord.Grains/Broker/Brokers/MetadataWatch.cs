@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Security;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Grains.Topics;
 using StreamCoord.ZNodes;
 
@@ -27,6 +28,7 @@ internal sealed partial class MetadataWatch(ICoordination tree, ZNodeOptions opt
         (BrokerPaths.Subscriptions, WatchKinds.PersistentRecursive),
         (BrokerPaths.Watchers, WatchKinds.PersistentRecursive),
         (DelegationStore.Root, WatchKinds.PersistentRecursive),
+        (TeamsNode.Path, WatchKinds.PersistentRecursive),
         .. SecurityPaths.Roots.Select(root => (root.Path, WatchKinds.PersistentRecursive)),
     ];
 

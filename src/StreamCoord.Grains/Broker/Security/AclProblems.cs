@@ -18,7 +18,7 @@ internal sealed class AclProblems(SecurityFollower follower) : IProblemSource
     private static readonly ProblemKind Unreadable = new(
         "access-znode-invalid",
         SubjectKinds.Cluster,
-        "An invalid ACL denies all access. Invalid credentials, roles and quotas are ignored."
+        "An invalid ACL or team denies all access. Invalid credentials, roles and quotas are ignored."
     )
     {
         HasNames = true,

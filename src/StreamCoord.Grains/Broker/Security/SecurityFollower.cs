@@ -1,5 +1,6 @@
 using Microsoft.Extensions.Logging;
 using StreamCoord.Grains.Brokers;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
 using StreamCoord.ZNodes;
@@ -7,7 +8,7 @@ using StreamCoord.ZNodes;
 namespace StreamCoord.Grains.Security;
 
 /// <summary>
-/// Keeps this silo's cache of ACLs, credentials and quotas in sync with the tree. Uses the watch and never polls. One per silo.
+/// Keeps this silo's cache of ACLs, teams, credentials and quotas in sync with the tree. Uses the watch and never polls. One per silo.
 /// </summary>
 internal sealed partial class SecurityFollower : IDisposable
 {
@@ -22,8 +23,17 @@ internal sealed partial class SecurityFollower : IDisposable
     public SecurityFollower(TreeFollowing parts, OwnedRoots roots, AuthorizationOptions authorization, ILogger<SecurityFollower> logger)
     {
         (_tree, _roots, _authorization, _logger) = (parts.Tree, roots, authorization, logger);
-        _changed = new ZNodeFollower(parts, logger, NameOf, () => Task.WhenAll(SecurityPaths.Roots.Select(ReadAllAsync)), FollowAsync);
+        _changed = new ZNodeFollower(
+            parts,
+            logger,
+            NameOf,
+            () => Task.WhenAll([.. SecurityPaths.Roots.Select(ReadAllAsync), ReadTeamsAsync()]),
+            FollowAsync
+        );
     }
+
+    /// <summary>Raised after the teams were read, if any are stored.</summary>
+    public event Action? TeamsRead;
 
     public SecurityState State { get; } = new();
 
@@ -45,7 +55,23 @@ internal sealed partial class SecurityFollower : IDisposable
         {
             await ReadAllAsync(root);
         }
+        await ReadTeamsAsync();
         _loaded.TrySetResult();
+    }
+
+    /// <summary>Reads the teams. On completion, they are in effect on this silo.</summary>
+    public async Task ReadTeamsAsync()
+    {
+        ZNodeReply reply = await _tree.RequestAsync(ZNodeCaller.Service, new MultiReadOperation([new GetDataOperation(TeamsNode.Path)]));
+        if (reply.Results is not [{ Error: ZNodeError.Ok or ZNodeError.NoNode } node])
+        {
+            throw new TreeRefusedException($"{TeamsNode.Path} could not be read: {reply.Error}: {reply.Message}");
+        }
+        State.Apply([(TeamsNode.Path, reply.Zxid, node.IsOk ? node.Data ?? ReadOnlyMemory<byte>.Empty : default(ReadOnlyMemory<byte>?))]);
+        if (node.IsOk)
+        {
+            TeamsRead?.Invoke();
+        }
     }
 
     /// <summary>Reads the znodes. On completion, their contents are in effect on this silo.</summary>
@@ -96,12 +122,16 @@ internal sealed partial class SecurityFollower : IDisposable
     public void Dispose() => _changed.Dispose();
 
     private static string? NameOf(WatchEvent change) =>
-        SecurityPaths.RootOf(change.Path) is not null || SecurityPaths.Roots.Any(root => root.Path == change.Path) ? change.Path : null;
+        change.Path == TeamsNode.Path
+        || SecurityPaths.RootOf(change.Path) is not null
+        || SecurityPaths.Roots.Any(root => root.Path == change.Path)
+            ? change.Path
+            : null;
 
     private Task FollowAsync(string path) =>
-        SecurityPaths.RootOf(path) is { } root
-            ? ReadAsync(root, [path])
-            : ReadAllAsync(SecurityPaths.Roots.Single(one => one.Path == path));
+        path == TeamsNode.Path ? ReadTeamsAsync()
+        : SecurityPaths.RootOf(path) is { } root ? ReadAsync(root, [path])
+        : ReadAllAsync(SecurityPaths.Roots.Single(one => one.Path == path));
 
     private async Task ReadAllAsync(OwnedRoot root)
     {

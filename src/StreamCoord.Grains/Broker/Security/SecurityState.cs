@@ -1,3 +1,4 @@
+using StreamCoord.Grains.Teams;
 using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Security;
@@ -18,6 +19,7 @@ internal sealed class SecurityState
     private readonly Dictionary<string, long> _incarnations = [];
     private readonly HashSet<OwnedRoot> _foreignAcls = [];
     private readonly HashSet<string> _unreadable = [];
+    private TeamSet _teams = TeamSet.Empty;
     private long _lastIncarnation;
     private SecuritySnapshot _current = SecuritySnapshot.Empty;
 
@@ -49,9 +51,9 @@ internal sealed class SecurityState
 
     /// <summary>Whether a znode's data has the expected format.</summary>
     public static bool CanRead(string path, ReadOnlyMemory<byte>? data) =>
-        SecurityPaths.PatternOf(path) is not null
-            ? AclNode.TryRead(data.GetValueOrDefault().Span) is not null
-            : SecurityPaths.EntityOf(path) is null || EntityConfigNode.TryRead(data.GetValueOrDefault().Span) is not null;
+        path == TeamsNode.Path ? TeamsNode.TryRead(data.GetValueOrDefault().Span) is not null
+        : SecurityPaths.PatternOf(path) is not null ? AclNode.TryRead(data.GetValueOrDefault().Span) is not null
+        : SecurityPaths.EntityOf(path) is null || EntityConfigNode.TryRead(data.GetValueOrDefault().Span) is not null;
 
     /// <summary>
     /// Records whether a root was created by a client. The ACLs under such a root cannot be trusted, so only super users have access.
@@ -78,10 +80,12 @@ internal sealed class SecurityState
                     Apply(path, data);
                 }
             }
+            // Unknown teams could own any name.
+            bool areKnown = _foreignAcls.Count == 0 && !_unreadable.Contains(TeamsNode.Path);
             Volatile.Write(
                 ref _current,
                 new SecuritySnapshot(
-                    new AclSet(_foreignAcls.Count == 0 ? _acls : SecurityPaths.DenyAll) { Roles = _roles.ToDictionary() },
+                    new AclSet(areKnown ? _acls : SecurityPaths.DenyAll, _teams) { Roles = _roles.ToDictionary() },
                     new Dictionary<string, UserCredentials>(_users),
                     new QuotaTable(_quotas.ToDictionary())
                 )
@@ -94,7 +98,11 @@ internal sealed class SecurityState
 
     private void Apply(string path, ReadOnlyMemory<byte>? data)
     {
-        if (SecurityPaths.PatternOf(path) is { } pattern)
+        if (path == TeamsNode.Path)
+        {
+            _teams = data is { } json ? TeamsNode.TryRead(json.Span) ?? _teams : TeamSet.Empty;
+        }
+        else if (SecurityPaths.PatternOf(path) is { } pattern)
         {
             Set(_acls, pattern, data is { } json ? AclNode.TryRead(json.Span) ?? AclNode.Unreadable : null);
         }

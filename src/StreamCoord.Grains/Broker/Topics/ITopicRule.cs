@@ -31,7 +31,11 @@ internal abstract record TopicChange
         IReadOnlyDictionary<string, string> Wanted,
         IReadOnlyDictionary<string, string> Effective,
         bool IsByMirror
-    ) : TopicChange;
+    ) : TopicChange
+    {
+        /// <summary>The topic's name. A creation must set it.</summary>
+        public string Name { get; init; } = Topic?.Name ?? "";
+    }
 
     internal sealed record Grow(TopicDescription Topic, bool IsByMirror) : TopicChange;
 

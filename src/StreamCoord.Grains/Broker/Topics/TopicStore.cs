@@ -114,18 +114,33 @@ internal sealed class TopicStore(ServiceTree tree, IEnumerable<ITopicRule> rules
         return reply.Error is ZNodeError.NodeExists or ZNodeError.BadArguments or ZNodeError.BadVersion ? reply : Require(reply);
     }
 
-    /// <summary>Adds partitions. Returns <see cref="ZNodeError.BadArguments"/> if the topic would be too large for a znode.</summary>
-    public async Task<ZNodeReply> GrowAsync(string name, StoredTopic topic, IReadOnlyList<Assignment> assignments)
+    /// <summary>
+    /// Adds partitions. Returns <see cref="ZNodeError.BadArguments"/> if the topic would be too large for a znode. The transaction includes
+    /// <paramref name="others"/>. With some, it returns <see cref="ZNodeError.BadVersion"/> instead of throwing it.
+    /// </summary>
+    public async Task<ZNodeReply> GrowAsync(
+        string name,
+        StoredTopic topic,
+        IReadOnlyList<Assignment> assignments,
+        params WriteOperation[] others
+    )
     {
-        ZNodeReply reply = await AssignAsync(name, topic, assignments);
-        return reply.Error == ZNodeError.BadArguments ? reply : Require(reply);
+        ZNodeReply reply = await AssignAsync(name, topic, assignments, others);
+        return reply.Error == ZNodeError.BadArguments || (reply.Error == ZNodeError.BadVersion && others is not [])
+            ? reply
+            : Require(reply);
     }
 
     /// <summary>Writes the replica assignments. Errors are returned in the reply.</summary>
-    public async Task<ZNodeReply> AssignAsync(string name, StoredTopic topic, IReadOnlyList<Assignment> assignments)
+    public async Task<ZNodeReply> AssignAsync(
+        string name,
+        StoredTopic topic,
+        IReadOnlyList<Assignment> assignments,
+        params WriteOperation[] others
+    )
     {
         var set = new SetDataOperation(TopicPaths.Topic(name), TopicNode.Write(topic.TopicId, assignments), topic.Version);
-        ZNodeReply reply = await WriteAsync([set, StillExists(name, topic)]);
+        ZNodeReply reply = await WriteAsync([set, StillExists(name, topic), .. others]);
         return reply.IsOk ? reply.Results![0] : reply;
     }
 

@@ -1,6 +1,7 @@
 using StreamCoord.Events;
 using StreamCoord.Grains.Groups;
 using StreamCoord.Groups;
+using StreamCoord.Security;
 using StreamCoord.Shares;
 using StreamCoord.Topics;
 
@@ -9,7 +10,8 @@ namespace StreamCoord.Grains.Shares;
 /// <summary>
 /// Decides whether a topic can take dead letters. They are written without a user's rights, so the topic must consent. Thread-safe.
 /// </summary>
-internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore configs, IGrainFactory grains) : IGroupConfigRule
+internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore configs, IGrainFactory grains, ISecurityStore security)
+    : IGroupConfigRule
 {
     public async Task<string?> CheckAsync(string groupId, IReadOnlyList<ConfigChange> changes, IReadOnlyDictionary<string, string> changed)
     {
@@ -22,7 +24,9 @@ internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore co
         }
         return (await grains.GetGrain<IShareGroupGrain>(groupId).DescribeProgress()).Partitions.Any(read => read.Partition.Topic == name)
             ? $"Group '{groupId}' reads '{name}', so its dead letters need another topic."
-            : Check(name, await grains.GetGrain<ITopicGrain>(name).Describe()) ?? await FindLeftBehindAsync(groupId, name);
+            : CheckTeam(groupId, name)
+                ?? Check(name, await grains.GetGrain<ITopicGrain>(name).Describe())
+                ?? await FindLeftBehindAsync(groupId, name);
     }
 
     /// <summary>The topic that a group without one gets for its dead letters.</summary>
@@ -56,11 +60,11 @@ internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore co
 
     /// <summary>Returns the partition for the dead letters of a partition.</summary>
     /// <exception cref="ShareException">The topic cannot take them.</exception>
-    public async Task<TopicPartition> FindAsync(string name, int source)
+    public async Task<TopicPartition> FindAsync(string groupId, string name, int source)
     {
         ITopicGrain topic = grains.GetGrain<ITopicGrain>(name);
         TopicReply reply = await topic.Describe();
-        if (Check(name, reply) is { } problem)
+        if ((CheckTeam(groupId, name) ?? Check(name, reply)) is { } problem)
         {
             throw new ShareException(ErrorCode.InvalidConfig, problem);
         }
@@ -103,6 +107,18 @@ internal sealed class DeadLetterTopics(GroupOptions options, GroupConfigStore co
         return letters.Partitions.Any(each => each.Partition.Topic == old && each.Depth > 0)
             ? $"Queue '{groupId}' has dead letters in '{old}'. Redrive or purge them before you change the topic."
             : null;
+    }
+
+    // Otherwise one team could put records into another's topic, or store them outside its own limits.
+    private string? CheckTeam(string groupId, string name)
+    {
+        TeamSet teams = security.Current.Acls.Teams;
+        (Team? ofGroup, Team? ofTopic) = (teams.OfGroup(groupId), teams.OfTopic(name));
+        return ofGroup == ofTopic ? null
+            : ofTopic is not null
+                ? $"Topic '{name}' belongs to the team '{ofTopic.Name}', and group '{groupId}' does not. Use another topic."
+            : name == DefaultOf(groupId) ? null
+            : $"Group '{groupId}' belongs to the team '{ofGroup!.Name}', so its dead letters need a topic such as '{DefaultOf(groupId)}'.";
     }
 
     private string? Check(string name, TopicReply reply) =>

@@ -18,6 +18,8 @@ internal sealed partial class SubtreeGuard(
 {
     private const string TopicScheme = "change-topic";
 
+    private static readonly (ZNodeError, string) Loading = (ZNodeError.ThrottledOp, "The ACLs are still loading. Try again.");
+
     private static readonly (ZNodePermissions Permission, AclOperation Operation)[] Operations =
     [
         (ZNodePermissions.Read, AclOperation.Read),
@@ -56,9 +58,18 @@ internal sealed partial class SubtreeGuard(
 
     /// <inheritdoc/>
     public string? FindCreator(ZNodeCaller caller, string path) =>
-        CanBeOwned(path) && Principal.TryParse(PrincipalsOf(caller.Identities)[0]) is { } user && user != Principal.Anonymous
-            ? user.Name
-            : null;
+        !CanBeOwned(path) ? null
+        : store.Value.Current.Acls.Teams.OfSubtree(path) is { } team ? team.Principal
+        : Principal.TryParse(PrincipalsOf(caller.Identities)[0]) is { } user && user != Principal.Anonymous ? user.Name
+        : null;
+
+    /// <inheritdoc/>
+    public (ZNodeError Error, string Message)? RefuseCreation(ZNodeCaller caller, string path) =>
+        caller.Identities.Any(identity => identity.Scheme == AuthSchemes.Super) || !CanBeOwned(path) ? null
+        : !store.Value.Loaded.IsCompletedSuccessfully ? Loading
+        : store.Value.Current.Acls.Teams.OfSubtree(path) is { } team && !IsGranted(caller.Identities, path, ZNodePermissions.Create)
+            ? Refuse(caller.Identities, team.Principal, path, ZNodePermissions.Create)
+        : null;
 
     /// <inheritdoc/>
     public bool Admits(
@@ -78,10 +89,11 @@ internal sealed partial class SubtreeGuard(
     {
         if (!store.Value.Loaded.IsCompletedSuccessfully)
         {
-            return (ZNodeError.ThrottledOp, "The ACLs are still loading. Try again.");
+            return Loading;
         }
+        string named = owner.StartsWith(Role.Prefix, StringComparison.Ordinal) ? $"team {owner[Role.Prefix.Length..]}" : $"user {owner}";
         string message =
-            $"The subtree {subtree} belongs to the user {owner}. "
+            $"The subtree {subtree} belongs to the {named}. "
             + $"To share it, an administrator runs: streamcoord {CommandFor(identities, subtree, wanted)}";
         if (_refusals.TryLog(out int suppressed))
         {

@@ -29,7 +29,7 @@ internal sealed class AbsentKeyCheck(IServiceProvider services) : IAppendCheck
 
     public KeyClaims ClaimsOf(PartitionLog log) => _claims.GetOrCreateValue(log);
 
-    public bool AppliesTo(TopicSettings config) => config.Log.IndexesKeys;
+    public bool AppliesTo(string topic, TopicSettings config) => config.Log.IndexesKeys;
 
     public Task<AppendReply>? TryAppend(ClientAppend append) => MayApply(append.Request) ? null : append.EnterLogAsync();
 

@@ -20,7 +20,14 @@ internal sealed class AppendChecks
     public AppendChecks(IServiceProvider services)
     {
         _absentKeys = new AbsentKeyCheck(services);
-        _checks = [new SchemaCheck(services), new ChangeFeedCheck(), new FenceCheck(new FenceHolders(services)), _absentKeys];
+        _checks =
+        [
+            new TeamCheck(services),
+            new SchemaCheck(services),
+            new ChangeFeedCheck(),
+            new FenceCheck(new FenceHolders(services)),
+            _absentKeys,
+        ];
     }
 
     public KeyClaims ClaimsOf(PartitionLog log) => _absentKeys.ClaimsOf(log);
@@ -35,7 +42,7 @@ internal sealed class AppendChecks
         List<IAppendCheck>? checks = null;
         foreach (IAppendCheck check in _checks)
         {
-            if (check.AppliesTo(config))
+            if (check.AppliesTo(topic, config))
             {
                 (checks ??= []).Add(check);
             }

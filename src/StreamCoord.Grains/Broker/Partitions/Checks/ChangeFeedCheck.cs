@@ -6,7 +6,7 @@ namespace StreamCoord.Grains.Partitions.Checks;
 /// <summary>Refuses all appends to a topic of znode changes, because the feed finds its position in the last record.</summary>
 internal sealed class ChangeFeedCheck : IAppendCheck
 {
-    public bool AppliesTo(TopicSettings config) => config.ZNodesPath is not null;
+    public bool AppliesTo(string topic, TopicSettings config) => config.ZNodesPath is not null;
 
     public Verdict Check(ClientAppend append) =>
         new(

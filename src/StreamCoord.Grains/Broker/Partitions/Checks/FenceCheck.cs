@@ -14,7 +14,7 @@ internal sealed class FenceCheck(FenceHolders holders) : IAppendCheck
     // The leader epoch in which the tree was last synced for a partition. Used only in an append's turn.
     private readonly ConditionalWeakTable<PartitionLog, StrongBox<LeaderEpoch>> _synced = [];
 
-    public bool AppliesTo(TopicSettings config) => config.FencePath is not null;
+    public bool AppliesTo(string topic, TopicSettings config) => config.FencePath is not null;
 
     // The holder is compared in the append's turn, so that no record of a later holder can enter the log in between.
     public Verdict Check(ClientAppend append)

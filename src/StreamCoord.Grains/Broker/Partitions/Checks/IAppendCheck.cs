@@ -7,7 +7,7 @@ namespace StreamCoord.Grains.Partitions.Checks;
 internal interface IAppendCheck
 {
     /// <summary>Called for every append, so it must be cheap.</summary>
-    bool AppliesTo(TopicSettings config);
+    bool AppliesTo(string topic, TopicSettings config);
 
     /// <summary>Checks an append when it arrives, on the caller's thread. It must not block.</summary>
     Verdict Check(ClientAppend append);

@@ -13,7 +13,7 @@ internal sealed class SchemaCheck(IServiceProvider services) : IAppendCheck
     // Resolved late, because the registry depends on the partitions.
     private ISchemaRegistry? Registry => field ??= services.GetService<ISchemaRegistry>();
 
-    public bool AppliesTo(TopicSettings config) => config is not { KeySubjectStrategy: null, ValueSubjectStrategy: null };
+    public bool AppliesTo(string topic, TopicSettings config) => config is not { KeySubjectStrategy: null, ValueSubjectStrategy: null };
 
     public Task<AppendReply>? TryAppend(ClientAppend append)
     {

@@ -1,6 +1,7 @@
 using StreamCoord.Events;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Cluster;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -16,6 +17,7 @@ internal sealed class TopicCreation(
     PinnedPartitions pins,
     BrokerSettingsInForce settings,
     TopicChecks checks,
+    TeamPartitions teams,
     TopicLoader loader,
     NodeTopicImages images,
     IdSource newId,
@@ -42,10 +44,8 @@ internal sealed class TopicCreation(
         }
         Dictionary<string, string> configs = TopicConfigs.Clean(request.Configs);
         configs = Protection.Pin(configs, settings.Current.Complete(configs));
-        if (
-            await checks.CheckRulesAsync(new TopicChange.Configure(Topic: null, configs, settings.Current.Complete(configs), isByMirror)) is
-            { } refused
-        )
+        var change = new TopicChange.Configure(Topic: null, configs, settings.Current.Complete(configs), isByMirror) { Name = own.Name };
+        if (await checks.CheckRulesAsync(change) is { } refused)
         {
             return refused;
         }
@@ -56,7 +56,8 @@ internal sealed class TopicCreation(
         {
             return await store.FindNameAsync(own.Name) is { } taken
                 ? own.Collides(taken)
-                : TopicReply.Done(own.Imagine(new TopicId(Guid.Empty), assignment, configs));
+                : await teams.CheckAsync(own.Name, partitionCount)
+                    ?? TopicReply.Done(own.Imagine(new TopicId(Guid.Empty), assignment, configs));
         }
         // During a database outage, the znodes would be committed without the leadership rows that they need.
         if (await places.FindOutageAsync() is { } outage)
@@ -71,7 +72,13 @@ internal sealed class TopicCreation(
             return full;
         }
         bool isChosen = request.ReplicationFactor is not null || request.Assignments is not null;
-        ZNodeReply created = await store.CreateAsync(own.Name, topicId, assignment, configs, FactorOrigins.Record(topicId, isChosen));
+        (ZNodeReply? created, TopicReply? exceeded) = await teams.AddAsync(own.Name, partitionCount, isForced: isByMirror, counting =>
+            store.CreateAsync(own.Name, topicId, assignment, configs, [.. FactorOrigins.Record(topicId, isChosen), .. counting])
+        );
+        if (created is null)
+        {
+            return exceeded!;
+        }
         if (created.Error == ZNodeError.NodeExists)
         {
             await loader.DiscoverAsync(own);

@@ -1,4 +1,5 @@
 using StreamCoord.Events;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Replication;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
@@ -11,6 +12,7 @@ internal sealed class TopicGrowth(
     TopicPlaces places,
     PinnedPartitions pins,
     TopicChecks checks,
+    TeamPartitions teams,
     TopicViews views,
     TopicLoader loader,
     NodeTopicImages images,
@@ -39,15 +41,27 @@ internal sealed class TopicGrowth(
             return refusal;
         }
         IReadOnlyList<Assignment> all = Extend(own, topic, partitionCount, assignments);
+        int added = partitionCount - topic.Partitions.Count;
         if (validateOnly)
         {
-            return TopicReply.Done(own.Imagine(topic.TopicId, [.. all.Select(assignment => assignment.Replicas)], topic.Configs));
+            return await teams.CheckAsync(own.Name, added)
+                ?? TopicReply.Done(own.Imagine(topic.TopicId, [.. all.Select(assignment => assignment.Replicas)], topic.Configs));
         }
         if (checks.CheckRoom(all.Skip(topic.Partitions.Count).Sum(each => each.Replicas.Count)) is { } full)
         {
             return full;
         }
-        ZNodeReply grown = await store.GrowAsync(own.Name, own.Stored!, all);
+        (ZNodeReply? grown, TopicReply? exceeded) = await teams.AddAsync(own.Name, added, isForced: isByMirror, counting =>
+            store.GrowAsync(own.Name, own.Stored!, all, counting)
+        );
+        if (grown is null)
+        {
+            return exceeded!;
+        }
+        if (grown.Error == ZNodeError.BadVersion)
+        {
+            throw new TreeRefusedException($"Topic '{own.Name}' was changed through another silo. {grown.Message}");
+        }
         if (!grown.IsOk)
         {
             return TopicRules.TooLarge(own.Name, partitionCount);

@@ -1,6 +1,7 @@
 using StreamCoord.Clocks;
 using StreamCoord.Grains.Brokers;
 using StreamCoord.Grains.Leadership;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Topics;
 using StreamCoord.ZNodes;
 
@@ -13,6 +14,7 @@ internal sealed class TopicReturn(
     DeletedTopicStore deleted,
     DeletionSteps steps,
     TopicPlaces places,
+    TeamPartitions teams,
     BrokerSettingsInForce settings,
     TimeProvider time
 )
@@ -30,14 +32,14 @@ internal sealed class TopicReturn(
         {
             return Refuse(topic);
         }
-        if (CheckFree(await store.FindNameAsync(name)) is { } taken)
+        if ((CheckFree(await store.FindNameAsync(name)) ?? await teams.CheckAsync(name, rows.Count)) is { } refusal)
         {
             await (
                 topic.NewName == name
                     ? deleted.TryReplaceAsync(topic with { State = DeletionState.Kept, NewName = null })
                     : Task.CompletedTask
             );
-            return taken;
+            return refusal;
         }
         bool hasReturned =
             await deleted.TryReplaceAsync(topic with { State = DeletionState.Returning, NewName = name, Overrides = overrides })
@@ -80,14 +82,20 @@ internal sealed class TopicReturn(
         await steps.PrepareReturnAsync(topic);
         long rememberedMs = FindRememberedMs(settings.Current.Complete(topic.Configs));
         DeletedTopic returned = topic with { State = DeletionState.Returned, KeepMs = time.Read().AgeMs(topic.DeletedMs) + rememberedMs };
-        ZNodeReply reply = await store.CreateAsync(
-            topic.NewName!,
-            topic.TopicId,
-            [.. rows.Select(row => row.Assignment.Target)],
-            topic.Overrides!.UnionBy(topic.Configs, config => config.Key).ToDictionary(),
-            DeletedTopicStore.Replace(returned)
+        (ZNodeReply? reply, _) = await teams.AddAsync(topic.NewName!, rows.Count, isForced: false, counting =>
+            store.CreateAsync(
+                topic.NewName!,
+                topic.TopicId,
+                [.. rows.Select(row => row.Assignment.Target)],
+                topic.Overrides!.UnionBy(topic.Configs, config => config.Key).ToDictionary(),
+                [DeletedTopicStore.Replace(returned), .. counting]
+            )
         );
-        await (reply.IsOk ? steps.TryAnnounceAsync(returned with { Version = topic.Version + 1, Zxid = reply.Zxid }) : Task.CompletedTask);
-        return reply.IsOk;
+        if (reply is not { IsOk: true })
+        {
+            return false;
+        }
+        await steps.TryAnnounceAsync(returned with { Version = topic.Version + 1, Zxid = reply.Zxid });
+        return true;
     }
 }

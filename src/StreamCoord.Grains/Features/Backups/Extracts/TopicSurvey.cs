@@ -1,5 +1,6 @@
 using System.Text;
 using StreamCoord.Grains.Security;
+using StreamCoord.Grains.Teams;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Log;
 using StreamCoord.Log.Tiering;
@@ -84,9 +85,12 @@ internal sealed class TopicSurvey
 
     // The service's root is known only after the last file.
     private static bool MayBeAclOf(string topic, string path) =>
-        path.Contains("/kafka-acl", StringComparison.Ordinal)
-        && path[(path.LastIndexOf('/') + 1)..] is var name
-        && (name == AclPattern.Wildcard || topic.StartsWith(Uri.UnescapeDataString(name), StringComparison.Ordinal));
+        path.EndsWith(TeamsNode.Path, StringComparison.Ordinal)
+        || (
+            path.Contains("/kafka-acl", StringComparison.Ordinal)
+            && path[(path.LastIndexOf('/') + 1)..] is var name
+            && (name == AclPattern.Wildcard || topic.StartsWith(Uri.UnescapeDataString(name), StringComparison.Ordinal))
+        );
 
     private string[] ReadAcls(string topic) =>
         [
@@ -94,7 +98,13 @@ internal sealed class TopicSurvey
             let pattern = SecurityPaths.PatternOf(_tree.Service.ToRelative(znode.Path) ?? "")
             where pattern is { ResourceType: AclResourceType.Topic } && pattern.AppliesTo(topic)
             select Encoding.UTF8.GetString(znode.Data ?? []),
+            .. FindTeam(topic) is { } team ? [Encoding.UTF8.GetString(AclNode.Write([team.Rule]))] : Array.Empty<string>(),
         ];
+
+    private Team? FindTeam(string topic) =>
+        _tree.ByPath.GetValueOrDefault(_tree.Service.ToAbsolute(TeamsNode.Path)) is { } stored
+            ? TeamsNode.TryRead(stored.Data)?.OfTopic(topic)
+            : null;
 
     private static string DirectoryOf(string file) => file[..file.LastIndexOf('/')];
 

@@ -89,7 +89,7 @@ internal sealed partial class DeadLetterWriter(SharePartition core, ShareTerm te
             return;
         }
         IPartitionGrain target = services.Grains.GetGrain<IPartitionGrain>(
-            (await services.DeadLetters.FindAsync(topic, term.Partition.Partition)).ToString()
+            (await services.DeadLetters.FindAsync(term.GroupId, topic, term.Partition.Partition)).ToString()
         );
         await (
             term.Settings.CopiesRecords
