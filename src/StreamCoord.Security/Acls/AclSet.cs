@@ -10,9 +10,14 @@ public sealed class AclSet
 
     /// <summary>Builds the index, ignoring patterns without rules.</summary>
     public AclSet(IEnumerable<KeyValuePair<AclPattern, IReadOnlyList<AclRule>>> rules, TeamSet? teams = null)
+        : this(
+            teams ?? TeamSet.Empty,
+            rules.Where(one => one.Value.Count > 0).ToDictionary(one => one.Key, one => new PatternRules(one.Value))
+        ) { }
+
+    private AclSet(TeamSet teams, Dictionary<AclPattern, PatternRules> stored)
     {
-        Teams = teams ?? TeamSet.Empty;
-        _stored = rules.Where(one => one.Value.Count > 0).ToDictionary(one => one.Key, one => new PatternRules(one.Value));
+        (Teams, _stored) = (teams, stored);
         _rules = Teams.All is [] ? _stored : new(_stored);
         foreach ((AclPattern pattern, AclRule rule) in Teams.All.SelectMany(team => team.Acls))
         {
@@ -50,6 +55,21 @@ public sealed class AclSet
             .GroupBy(user => DistinguishedNames.Respell(user.Key))
             .Where(same => same.Any(user => user.Key != same.Key))
             .ToDictionary(same => same.Key, IReadOnlySet<string> (same) => same.SelectMany(user => user.Value).ToHashSet());
+
+    /// <summary>Replaces the rules of one pattern. Much cheaper than a new set, because the other patterns keep their indexes.</summary>
+    public AclSet With(AclPattern pattern, IReadOnlyList<AclRule> rules)
+    {
+        if (rules.SequenceEqual(_stored.GetValueOrDefault(pattern) ?? Enumerable.Empty<AclRule>()))
+        {
+            return this;
+        }
+        Dictionary<AclPattern, PatternRules> stored = new(_stored) { [pattern] = new(rules) };
+        if (rules.Count == 0)
+        {
+            stored.Remove(pattern);
+        }
+        return new(Teams, stored) { Roles = Roles };
+    }
 
     /// <summary>Adds a user's assigned roles to those of its token.</summary>
     public Requester RequesterOf(string principal, string host, IReadOnlySet<string>? claimed = null) =>

@@ -10,7 +10,7 @@ internal sealed class PatternRules(IReadOnlyList<AclRule> rules) : ReadOnlyColle
 {
     private static readonly string Everybody = Principal.Everybody.ToString();
 
-    // Built on first use, because every change of an ACL replaces all patterns. Threads that race build equal ones.
+    // Built on first use, because a change of a user replaces all patterns. Threads that race build equal ones.
     private Dictionary<string, AclRule[]> Denying => field ??= IndexOf(AclEffect.Deny);
 
     private Dictionary<string, AclRule[]> Allowing => field ??= IndexOf(AclEffect.Allow);

@@ -21,6 +21,7 @@ internal sealed class SecurityState
     private readonly HashSet<string> _unreadable = [];
     private TeamSet _teams = TeamSet.Empty;
     private long _lastIncarnation;
+    private bool _areAclsKnown;
     private SecuritySnapshot _current = SecuritySnapshot.Empty;
 
     public SecuritySnapshot Current => Volatile.Read(ref _current);
@@ -71,8 +72,10 @@ internal sealed class SecurityState
     {
         lock (_gate)
         {
+            List<string> paths = [];
             foreach ((string path, Zxid at, ReadOnlyMemory<byte>? data) in nodes)
             {
+                paths.Add(path);
                 if (!_read.TryGetValue(path, out Zxid known) || known <= at)
                 {
                     _read[path] = at;
@@ -82,6 +85,13 @@ internal sealed class SecurityState
             }
             // Unknown teams could own any name.
             bool areKnown = _foreignAcls.Count == 0 && !_unreadable.Contains(TeamsNode.Path);
+            // Thousands of ACLs are added one after another, and each must not cost a new index of all.
+            if (areKnown && _areAclsKnown && paths is [var only] && SecurityPaths.PatternOf(only) is { } pattern)
+            {
+                Volatile.Write(ref _current, _current with { Acls = _current.Acls.With(pattern, _acls.GetValueOrDefault(pattern) ?? []) });
+                return;
+            }
+            _areAclsKnown = areKnown;
             Volatile.Write(
                 ref _current,
                 new SecuritySnapshot(
