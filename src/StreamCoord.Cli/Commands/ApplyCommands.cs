@@ -20,7 +20,7 @@ internal static class ApplyCommands
     {
         Description = "What to export. Default: all.",
         Arity = ArgumentArity.ZeroOrMore,
-    }.AcceptOnlyFromAmong("acls", "quotas", "roles", "schemas", "znodes", "topics", "queues");
+    }.AcceptOnlyFromAmong("teams", "acls", "quotas", "roles", "schemas", "znodes", "topics", "queues");
     private static readonly Option<string[]> Subtrees = new("--znodes")
     {
         Description = "A subtree to include, or / for all. Znodes can hold secrets, so there is none by default. Repeatable.",

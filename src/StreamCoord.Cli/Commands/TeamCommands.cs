@@ -3,8 +3,8 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
-using StreamCoord.Cli.Arguments;
 using StreamCoord.Cli.Output;
+using StreamCoord.Configuration;
 
 namespace StreamCoord.Cli.Commands;
 

@@ -47,14 +47,18 @@ internal static class YamlFiles
     public static IReadOnlyList<YamlValue> Parse(string path, string text)
     {
         var stream = new YamlStream();
-        var parser = new ShallowParser(new Parser(new StringReader(text)));
+        var scanner = new Scanner(new StringReader(text));
+        var parser = new ShallowParser(new Parser(scanner));
         try
         {
             stream.Load(parser);
         }
         catch (Exception failure) when (failure is YamlException or InvalidOperationException or ArgumentException)
         {
-            long line = (failure as YamlException)?.End.Line ?? parser.Line;
+            // For a tab, the library reports the key above it.
+            long line = failure.Message.Contains(" tab ", StringComparison.Ordinal)
+                ? scanner.CurrentPosition.Line
+                : (failure as YamlException)?.Start.Line ?? parser.Line;
             throw CliException.Usage($"{path}:{line}: This is not valid YAML: {failure.Message.TrimEnd('.')}.");
         }
         return [.. stream.Documents.Select(document => new YamlValue(path, "the file", document.RootNode, document.RootNode.Start.Line))];

@@ -13,17 +13,23 @@ internal abstract class Section(string key)
     public string Key => key;
 
     /// <summary>All sections in the order in which they are applied. Permissions and limits precede what they guard.</summary>
-    public static IReadOnlyList<Section> All(Target target, IReadOnlyList<string>? exportedSubtrees = null) =>
+    public static IReadOnlyList<Section> All(Target target, IReadOnlyList<string>? exportedSubtrees = null)
+    {
+        var roles = new RoleSection(target);
+        var teams = new TeamSection(target, roles);
+        return
         [
+            teams,
             new AclSection(target),
             new QuotaSection(target),
             new UserSection(target),
-            new RoleSection(target),
+            roles,
             new SchemaSection(target),
             new ZNodeSection(target, exportedSubtrees ?? []),
-            new TopicSection(target),
+            new TopicSection(target, teams),
             new QueueSection(target),
         ];
+    }
 
     /// <summary>Adds the objects of one file.</summary>
     public abstract void Read(YamlValue content);
@@ -49,6 +55,8 @@ internal abstract class Section<TWanted, TPresent>(Target target, string key, st
     protected Target Target => target;
 
     protected Invocation Call => target.Call;
+
+    protected IEnumerable<KeyValuePair<string, TWanted>> Listed => _listed.Select(each => KeyValuePair.Create(each.Key, each.Value.Wanted));
 
     /// <summary>The names that the comparison in progress prunes.</summary>
     protected IReadOnlySet<string> Pruned { get; private set; } = new HashSet<string>();

@@ -1,3 +1,4 @@
+using System.Collections.Concurrent;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
@@ -10,8 +11,11 @@ using TopicCreation = StreamCoord.Api.Models.TopicCreation;
 namespace StreamCoord.Cli.Apply;
 
 /// <summary>Topics. What an entry leaves out stays as it is, but its configs are all that the topic sets.</summary>
-internal sealed class TopicSection(Target target) : Section<TopicCreation, TopicDefinition>(target, "topics", "topic")
+internal sealed class TopicSection(Target target, TeamSection teams) : Section<TopicCreation, TopicDefinition>(target, "topics", "topic")
 {
+    // For the comparison in progress: each topic's partitions today, and those that its step adds.
+    private readonly ConcurrentDictionary<string, (long Present, long Added)> _partitions = new();
+
     public override void Read(YamlValue content)
     {
         foreach (YamlValue topic in content.Entries())
@@ -27,6 +31,31 @@ internal sealed class TopicSection(Target target) : Section<TopicCreation, Topic
             );
             Add(topic.Key, wanted, topic);
         }
+    }
+
+    // The silo checks each step against a team's limit, but only the plan knows their sum.
+    public override async Task<IReadOnlyList<Finding>> CompareAsync(Ownership ownership, bool prunes)
+    {
+        _partitions.Clear();
+        List<Finding> findings = [.. await base.CompareAsync(ownership, prunes)];
+        foreach (
+            (string name, TeamDefinition team) in _partitions.Any(each => each.Value.Added > 0) ? await teams.ListAfterwardsAsync() : []
+        )
+        {
+            (long Present, long Added)[] own =
+            [
+                .. _partitions
+                    .Where(each => TopicName.Fold(each.Key).StartsWith(TopicName.Fold(team.Prefix!), StringComparison.Ordinal))
+                    .Select(each => each.Value),
+            ];
+            if (own.Any(each => each.Added > 0) && own.Sum(each => each.Present + each.Added) is var total && total > team.MaxPartitions)
+            {
+                findings.Add(
+                    new(Obstacle: $"team {name}: Its topics would have {total} partitions, and its limit is {team.MaxPartitions}.")
+                );
+            }
+        }
+        return findings;
     }
 
     public override async Task<JsonNode> ExportAsync()
@@ -48,8 +77,12 @@ internal sealed class TopicSection(Target target) : Section<TopicCreation, Topic
         return topics;
     }
 
-    protected override async Task<IReadOnlyDictionary<string, TopicDefinition>> FindAsync(IReadOnlyList<string> names) =>
-        (await Call.SendAsync(TopicApi.Definitions())).Items.ToDictionary(topic => topic.Name);
+    protected override async Task<IReadOnlyDictionary<string, TopicDefinition>> FindAsync(IReadOnlyList<string> names)
+    {
+        IReadOnlyList<TopicDefinition> topics = (await Call.SendAsync(TopicApi.Definitions())).Items;
+        topics.ToList().ForEach(topic => _partitions[topic.Name] = (topic.Partitions, 0));
+        return topics.ToDictionary(topic => topic.Name);
+    }
 
     protected override string IdentityOf(TopicDefinition present) => present.TopicId;
 
@@ -58,6 +91,7 @@ internal sealed class TopicSection(Target target) : Section<TopicCreation, Topic
         ConfigBody[] configs = [.. wanted.Configs?.Select(config => new ConfigBody(config.Key, config.Value)) ?? []];
         var check = new CreateTopicBody(name, wanted.Partitions, wanted.ReplicationFactor, Configs: configs, ValidateOnly: true);
         KafkaTopic topic = await Call.SendAsync(v3 => v3.CreateTopic(), ApiClient.Json(check));
+        _partitions[name] = (0, topic.PartitionsCount);
         // A factor that is left out must stay so, because only then does it grow with the cluster.
         wanted = wanted with { Partitions = topic.PartitionsCount };
         return new(
@@ -88,6 +122,7 @@ internal sealed class TopicSection(Target target) : Section<TopicCreation, Topic
         }
         SortedDictionary<string, string?> changes = Settings.Compare(present.Configs, ConfigsFor(wanted, present));
         bool grows = wanted.Partitions > present.Partitions;
+        _partitions[name] = (present.Partitions, wanted.Partitions - present.Partitions ?? 0);
         if (changes.Count == 0 && !grows)
         {
             return null;
