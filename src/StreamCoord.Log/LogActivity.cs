@@ -6,7 +6,7 @@ namespace StreamCoord.Log;
 /// <summary>
 /// Counts the traffic of a log. Enters a queue when the log is read or changed, so that idle logs need no polling. Thread-safe.
 /// </summary>
-internal sealed class LogActivity(TopicId topicId, ConcurrentQueue<LogActivity> active)
+internal sealed class LogActivity(TopicId topicId, TopicTraffic.Counters ofTopic, ConcurrentQueue<LogActivity> active)
 {
     // All updated with Interlocked. A writer counts before it checks _isQueued, and Take clears that first, so no count is left behind.
     private long _recordsIn;
@@ -26,14 +26,16 @@ internal sealed class LogActivity(TopicId topicId, ConcurrentQueue<LogActivity> 
     {
         Interlocked.Add(ref _recordsIn, records);
         Interlocked.Add(ref _bytesIn, sizeBytes);
+        ofTopic.AddIn(records, sizeBytes);
         Touch();
     }
 
-    public void Read(long sizeBytes)
+    public void Read(long records, long sizeBytes)
     {
         if (sizeBytes > 0)
         {
             Interlocked.Add(ref _bytesOut, sizeBytes);
+            ofTopic.AddOut(records, sizeBytes);
             Touch();
         }
     }

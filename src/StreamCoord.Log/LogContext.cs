@@ -43,6 +43,9 @@ internal sealed record LogContext(
     /// <summary>The logs that were read or changed since <see cref="LogManager.TakeActivity"/>.</summary>
     public ConcurrentQueue<LogActivity> Active { get; } = new();
 
+    /// <inheritdoc cref="LogManager.Traffic"/>
+    public TopicTraffic Traffic { get; } = new();
+
     /// <summary>What the key indexes share.</summary>
     public Keys.KeyIndexes Keys { get; } = new(Options);
 

@@ -87,7 +87,7 @@ public sealed partial class LogFiles
     {
         (_context, _settings, _positions, _term) = (context, settings, positions, term);
         (_health, _tier, _keys, _hasQueuedAppends) = (health, tier, keys, hasQueuedAppends);
-        Activity = new LogActivity(settings.Key.TopicId, context.Active);
+        Activity = new LogActivity(settings.Key.TopicId, context.Traffic.Join(settings.Key.TopicId), context.Active);
         Demand = new LogDemand(context.Io.Scheduler, settings, positions, this);
         Flusher = new LogFlusher(context, settings, positions, this);
     }

@@ -161,6 +161,9 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
         set => _context.AdmitProducer = value;
     }
 
+    /// <summary>The traffic of each topic.</summary>
+    public TopicTraffic Traffic => _context.Traffic;
+
     /// <summary>Counts the producer ids of each log that this process has opened.</summary>
     public long CountProducers() => _logs.Sum(log => (long)log.Value.Files.ProducerCount);
 
@@ -174,11 +177,15 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     /// </summary>
     public PartitionLog Get(TopicId topicId, int partition, LogConfig config)
     {
-        PartitionLog log = _logs.GetOrAdd(
-            (topicId, partition),
-            static (key, arguments) => arguments.Self.Make(key.Item1, key.Item2, arguments.Config),
-            (Self: this, Config: config)
-        );
+        if (!_logs.TryGetValue((topicId, partition), out PartitionLog? log))
+        {
+            PartitionLog made = Make(topicId, partition, config);
+            log = _logs.GetOrAdd((topicId, partition), made);
+            if (log != made)
+            {
+                Traffic.Leave(topicId);
+            }
+        }
         log.Config = config;
         return log;
     }
@@ -227,7 +234,10 @@ public sealed class LogManager : ILogDirectory, IAsyncDisposable
     public async Task RemoveAsync(TopicId topicId, int partition)
     {
         await Get(topicId, partition, LogConfig.Default).Files.RemoveAsync();
-        _logs.TryRemove((topicId, partition), out _);
+        if (_logs.TryRemove((topicId, partition), out _))
+        {
+            Traffic.Leave(topicId);
+        }
     }
 
     /// <summary>Closes every log. Idempotent, because the DI container calls it once per service registration.</summary>

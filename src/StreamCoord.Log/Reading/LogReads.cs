@@ -135,7 +135,7 @@ public sealed class LogReads
             ReadRange range = RangeOf(log, from, isolation);
             if (!range.IsValid)
             {
-                return Reply(RecordData.Empty, range, [], FetchBacklog.None) with
+                return Reply(RecordData.Empty, from, range, [], FetchBacklog.None) with
                 {
                     Error = ErrorCode.OffsetOutOfRange,
                     Message = $"Offset {from} is not in the log, which holds offsets {range.Start} up to {range.End}.",
@@ -240,7 +240,13 @@ public sealed class LogReads
         )
         {
             var records = new SegmentRecords(_files, truncations, segment, batches, _context);
-            FetchReply reply = Reply(new RecordData(records, records.SizeBytes), range, aborted, FindBacklog(log, batches.End, range));
+            FetchReply reply = Reply(
+                new RecordData(records, records.SizeBytes),
+                batches.End,
+                range,
+                aborted,
+                FindBacklog(log, batches.End, range)
+            );
             int end = batches.Position + batches.SizeBytes;
             if (ahead?.TryUse(from) == true && !segment.Validated.Contains(end, end + 1))
             {
@@ -339,6 +345,7 @@ public sealed class LogReads
             }
             return Reply(
                 read.Data,
+                FindEnd(read.Data, from),
                 range,
                 range.IsCommitted ? read.Aborted : [],
                 from < range.Readable ? FetchBacklog.OlderSegment : FetchBacklog.None
@@ -391,6 +398,15 @@ public sealed class LogReads
         return end;
     }
 
+    private static Offset FindEnd(RecordData data, Offset from)
+    {
+        for (var batches = new BatchSequence(data.Bytes.Span); batches.MoveNext(out BatchHeader header, out _); )
+        {
+            from = header.NextOffset;
+        }
+        return from;
+    }
+
     private static FetchBacklog FindBacklog(OpenLog log, Offset next, in ReadRange range) =>
         range.From >= range.Readable ? FetchBacklog.None
         : log.SegmentsFrom(range.From) is [_, var later, ..] && later.BaseOffset <= range.Readable ? FetchBacklog.OlderSegment
@@ -406,16 +422,23 @@ public sealed class LogReads
             : range.Readable;
         return Reply(
             outcome.Data,
+            next,
             range,
             range.IsCommitted && hasData ? AbortedSearch.Find(log, range.From, next) : [],
             FindBacklog(log, next, range)
         );
     }
 
-    private FetchReply Reply(RecordData data, in ReadRange range, IReadOnlyList<AbortedTransaction> aborted, FetchBacklog backlog)
+    private FetchReply Reply(
+        RecordData data,
+        Offset next,
+        in ReadRange range,
+        IReadOnlyList<AbortedTransaction> aborted,
+        FetchBacklog backlog
+    )
     {
         _context.Metrics.Read(data.Bytes.Length);
-        _files.Activity.Read(data.Bytes.Length);
+        _files.Activity.Read(Math.Max(0, next - range.From), data.Bytes.Length);
         return new FetchReply(ErrorCode.None, null, data, range.HighWatermark, range.Start, Offset.None)
         {
             LastStableOffset = range.Stable,
