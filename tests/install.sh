@@ -133,6 +133,16 @@ if [[ " $* " == *" --soak "* && ! -d $kerberos ]] && command -v apt-get >/dev/nu
             for package in *.deb; do dpkg -x "$package" . || exit 1; done
     ) && rm "$kerberos.new"/*.deb && mv "$kerberos.new" "$kerberos" || exit 1
 fi
+# The same holds for Prometheus.
+readonly prometheus=~/.cache/streamcoord/prometheus
+if [[ " $* " == *" --soak "* && ! -d $prometheus ]] && command -v apt-get >/dev/null; then
+    rm -rf "$prometheus.new" && mkdir -p "$prometheus.new" && (
+        cd "$prometheus.new" && apt-get download -qq prometheus &&
+            # Since Debian 13, promtool is a package of its own.
+            { ! apt-cache show promtool >/dev/null 2>&1 || apt-get download -qq promtool; } &&
+            for package in *.deb; do dpkg -x "$package" . || exit 1; done
+    ) && rm "$prometheus.new"/*.deb && mv "$prometheus.new" "$prometheus" || exit 1
+fi
 readonly serializers=tests/StreamCoord.Schemas.Tests/Clients
 [[ -e $serializers/node_modules/kafkajs ]] || npm ci --silent --ignore-scripts --prefix "$serializers" || exit 1
 readonly typed=tests/StreamCoord.Silo.Tests/Http/Clients

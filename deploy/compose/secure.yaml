@@ -1,7 +1,7 @@
 # Requires TLS and a login on every port: docker compose --file compose.yaml --file secure.yaml up --build
 # Run the tool as the administrator:  docker compose exec silo1 streamcoord users set billing
 # Get the CA for clients:             docker compose cp silo1:/secrets/security/ca.pem .
-# Prometheus in the monitoring profile then needs https, that CA and a login in prometheus.yaml.
+# Prometheus in the monitoring profile then needs the user and the two files that ../prometheus/secure.yaml names.
 x-secure: &secure
   depends_on:
     secrets:
@@ -24,6 +24,8 @@ services:
   silo1: *secure
   silo2: *secure
   silo3: *secure
+  prometheus:
+    command: [--config.file=/etc/prometheus/secure.yaml, --storage.tsdb.path=/prometheus]
 
 volumes:
   secrets:

@@ -93,7 +93,7 @@ postgresql:
   existingSecret: ""
 
 serviceMonitor:
-  # With secure: a secret with the username and password of a user who may describe the cluster.
+  # With secure: a secret with the username and password of a user who may describe the cluster, topics and groups.
   existingSecret: ""
   enabled: false
   labels: {}

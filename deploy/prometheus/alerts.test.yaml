@@ -70,3 +70,31 @@ tests:
               summary: The cluster lists a problem of the kind mirror-blocked.
               description: Run "streamcoord problems" for its cause, its effect and the command that helps.
       - { eval_time: 9m, alertname: StreamCoordProblem, exp_alerts: [] }
+
+  - name: A group that is behind is one alert across a move of its coordinator. One without members is none.
+    interval: 30s
+    input_series:
+      - series: 'streamcoord_group_lag_seconds{job="streamcoord", instance="silo1", group="billing", topic="orders"}'
+        values: "600x5 stale"
+      - { series: 'streamcoord_group_members{job="streamcoord", instance="silo1", group="billing"}', values: "2x5 stale" }
+      - series: 'streamcoord_group_lag_seconds{job="streamcoord", instance="silo2", group="billing", topic="orders"}'
+        values: "_x6 600x20"
+      - { series: 'streamcoord_group_members{job="streamcoord", instance="silo2", group="billing"}', values: "_x6 2x20" }
+      - { series: 'streamcoord_group_lag_seconds{job="streamcoord", instance="silo1", group="retired", topic="orders"}', values: "900x26" }
+      - { series: 'streamcoord_group_members{job="streamcoord", instance="silo1", group="retired"}', values: "0x26" }
+    promql_expr_test:
+      - { expr: 'ALERTS{alertname="StreamCoordGroupBehind", alertstate="firing"}', eval_time: 4m, exp_samples: [] }
+      - expr: count by (group, topic) (ALERTS{alertname="StreamCoordGroupBehind", alertstate="firing"})
+        eval_time: 6m
+        exp_samples: [{ labels: '{group="billing", topic="orders"}', value: 1 }]
+
+  - name: A user's waits on all silos add up.
+    interval: 30s
+    input_series:
+      - { series: 'streamcoord_user_throttled_seconds_total{job="streamcoord", instance="silo1", user="bulk"}', values: "0+10x60" }
+      - { series: 'streamcoord_user_throttled_seconds_total{job="streamcoord", instance="silo2", user="bulk"}', values: "0+10x60" }
+      - { series: 'streamcoord_user_throttled_seconds_total{job="streamcoord", instance="silo1", user="calm"}', values: "0+10x60" }
+    promql_expr_test:
+      - expr: count by (user) (ALERTS{alertname="StreamCoordUserThrottled", alertstate="firing"})
+        eval_time: 25m
+        exp_samples: [{ labels: '{user="bulk"}', value: 1 }]

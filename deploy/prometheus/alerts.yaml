@@ -257,6 +257,36 @@ groups:
           summary: A scheduled backup is six hours late.
           description: Check that the controller has the Backup options, and read its log. If backups take this long, raise the limit.
 
+  # To alert one team, route by the labels group, topic and user.
+  - name: streamcoord-usage
+    rules:
+      - alert: StreamCoordGroupBehind
+        expr: >-
+          max by (job, group, topic) (streamcoord_group_lag_seconds) > 300
+          and on (job, group) max by (job, group) (streamcoord_group_members) > 0
+        for: 5m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Group {{ $labels.group }} is {{ $value | humanizeDuration }} behind in {{ $labels.topic }}."
+          description: Its members are slow or stuck. 'streamcoord explain group' names the cause.
+      - alert: StreamCoordUserThrottled
+        expr: sum by (job, user) (rate(streamcoord_user_throttled_seconds_total[5m])) > 0.5
+        for: 15m
+        labels:
+          severity: warning
+        annotations:
+          summary: "Quotas keep delaying user {{ $labels.user }}."
+          description: Find its quota with 'streamcoord quotas list'. Raise the quota, or reduce the user's traffic.
+      - alert: StreamCoordSeriesOmitted
+        expr: streamcoord_topic_omitted + streamcoord_group_omitted > 0
+        for: 1h
+        labels:
+          severity: warning
+        annotations:
+          summary: "{{ $labels.instance }} has too many topics or groups to report them all."
+          description: The smallest topics and the least lags have no series. Delete unused topics and groups, or add silos.
+
   - name: streamcoord-queues
     rules:
       - alert: StreamCoordDeadLettersStuck

@@ -73,7 +73,7 @@ public sealed partial class MetricNamesTests
             "s" => "_seconds",
             _ => "",
         };
-        string total = instrument.Groups["kind"].Value is "CreateCounter" or "CreateObservableCounter" ? "_total" : "";
+        string total = instrument.Groups["kind"].Value is "CreateCounter" or "CreateObservableCounter" or "Total" ? "_total" : "";
         return instrument.Groups["name"].Value.Replace('.', '_') + unit + total;
     }
 
@@ -85,7 +85,7 @@ public sealed partial class MetricNamesTests
 
     private static string Read(string path) => Repository.Read(path);
 
-    [GeneratedRegex("""(?<kind>Create\w+|Gauge|Count)(<\w+>)?\(\s*"(?<name>streamcoord\.\w+\.[a-z_.]+)"(?<rest>[^;]*);""")]
+    [GeneratedRegex("""(?<kind>Create\w+|Gauge|Count|Total)(<\w+>)?\(\s*"(?<name>streamcoord\.\w+\.[a-z_.]+)"(?<rest>[^;]*);""")]
     private static partial Regex Instrument();
 
     [GeneratedRegex(

@@ -35,6 +35,58 @@ public sealed class FigureTests(SharedCluster shared)
         });
 
     [Fact]
+    public Task TheSilosMetrics_AddUp_AlsoAfterLeadersHaveMoved() =>
+        shared.RunAsync(async cluster =>
+        {
+            const int Groups = 6;
+            await cluster.CreateTopicAsync("summed", 3);
+            string records = $"{await cluster.FindClusterPathAsync()}/topics/summed/records";
+            for (int partition = 0; partition < 3; partition++)
+            {
+                await cluster.SendUntilAsync(HttpMethod.Post, records, $$"""{"partition_id":{{partition}}}""", HttpStatusCode.OK);
+                string offsets = $$"""{"offsets":[{"topic":"summed","partition":{{partition}},"offset":0}]}""";
+                for (int group = 0; group < Groups; group++)
+                {
+                    await cluster.SendUntilAsync(HttpMethod.Post, $"/v1/groups/sum-{group}/offsets", offsets, HttpStatusCode.NoContent);
+                }
+            }
+            JsonElement topic = (await cluster.SendUntilAsync(HttpMethod.Get, "/v1/topics/summed", null, HttpStatusCode.OK)).Json;
+            long sizeBytes = topic.GetProperty("size_bytes").GetInt64();
+
+            await AwaitSumsAsync();
+            Assert.Equal(3, (await ScrapeAsync("streamcoord_topic_appended_records_total")).Sum());
+            Assert.Equal(sizeBytes, (await ScrapeAsync("streamcoord_topic_appended_bytes_total")).Sum());
+
+            await cluster.Nodes[0].KillAsync();
+            await AwaitSumsAsync();
+            cluster.Nodes[0].Start();
+            await cluster.AwaitWholeAsync();
+            await AwaitSumsAsync();
+
+            async Task AwaitSumsAsync()
+            {
+                await Poll.ForAsync(() => ScrapeAsync("streamcoord_topic_size_bytes"), sizes => sizes.Sum() == sizeBytes, describe: Show);
+                await Poll.ForAsync(
+                    () => ScrapeAsync("streamcoord_group_lag_records"),
+                    lags => lags.SequenceEqual(Enumerable.Repeat(3L, Groups)),
+                    describe: Show
+                );
+            }
+
+            static string Show(long[] values) => string.Join(' ', values);
+
+            async Task<long[]> ScrapeAsync(string metric) =>
+                [
+                    .. from answer in await Task.WhenAll(
+                        cluster.Nodes.Select(node => TestCluster.SendAsync(node, HttpMethod.Get, "/metrics"))
+                    )
+                    from line in answer?.Body.Split('\n') ?? []
+                    where line.StartsWith($"{metric}{{", StringComparison.Ordinal) && line.Contains("\"summed\"", StringComparison.Ordinal)
+                    select long.Parse(line.Split(' ')[^1], CultureInfo.InvariantCulture),
+                ];
+        });
+
+    [Fact]
     public Task WhileACoordinatorFailsOver_ListsAreComplete_Marked_OrRefused() =>
         shared.RunAsync(async cluster =>
         {

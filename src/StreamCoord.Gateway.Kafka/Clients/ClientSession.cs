@@ -124,6 +124,15 @@ internal sealed partial class ClientSession
             ClaimedRoles = Sasl.ClaimedRoles,
         };
 
+    /// <summary>Counts the bytes of a produce request in the user's metrics.</summary>
+    public void CountIn(long sizeBytes) => _security.Traffic?.AddIn(Principal.Name, sizeBytes);
+
+    /// <summary>Counts fetched bytes in the user's metrics.</summary>
+    public void CountOut(long sizeBytes) => _security.Traffic?.AddOut(Principal.Name, sizeBytes);
+
+    /// <summary>Counts time for which the connection is muted in the user's metrics.</summary>
+    public void CountThrottle(TimeSpan wait) => _security.Traffic?.AddThrottle(Principal.Name, wait);
+
     /// <summary>Describes the client for a request about its metrics.</summary>
     public ClientInstance AsInstance(Guid id, string? clientId)
     {

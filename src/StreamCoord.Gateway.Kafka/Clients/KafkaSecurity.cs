@@ -15,7 +15,8 @@ internal sealed partial class KafkaSecurity(
     KafkaGatewayOptions options,
     TimeProvider time,
     ILogger<KafkaSecurity> logger,
-    IEventLog? events = null
+    IEventLog? events = null,
+    UserTraffic? traffic = null
 )
 {
     private const int NonceBytes = 24;
@@ -30,6 +31,9 @@ internal sealed partial class KafkaSecurity(
 
     /// <summary>The client quotas.</summary>
     public ClientQuotas Quotas => quotas;
+
+    /// <summary>The metrics by user.</summary>
+    public UserTraffic? Traffic => traffic;
 
     /// <summary>Completes when the stored users and ACLs are loaded, or immediately if the listener does not need them.</summary>
     public Task ReadyFor(KafkaEndpoint endpoint) =>

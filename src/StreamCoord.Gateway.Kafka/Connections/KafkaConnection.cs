@@ -336,6 +336,8 @@ internal sealed partial class KafkaConnection(
     {
         if (delay > TimeSpan.Zero)
         {
+            // The delays of pipelined requests overlap.
+            client.CountThrottle(ThrottleLeft() is var left && left > TimeSpan.Zero ? delay - left : delay);
             double until = (time.GetElapsedTime(_connectedTimestamp) + delay).TotalMilliseconds;
             Volatile.Write(ref _throttledUntilMs, Math.Max(until, Volatile.Read(ref _throttledUntilMs)));
         }

@@ -84,6 +84,7 @@ internal sealed class FetchHandler(
                 round.Dispose();
                 return Answer(new FetchResponse { SessionId = plan.Session?.Id ?? FetchSessions.None }, context, [room]);
             }
+            context.Client.CountOut(round.SizeBytes);
             (int sessionId, IReadOnlyList<(FetchTarget Target, PartitionAnswer Answer)> reported) = Report(plan, round, context.Version);
             for (int i = 0; i < reported.Count; i++)
             {

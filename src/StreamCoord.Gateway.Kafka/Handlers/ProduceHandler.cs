@@ -57,6 +57,7 @@ internal sealed class ProduceHandler(
     {
         ProduceRequest request = Read(body, context.Version);
         context.Throttle.Produced(body.Length);
+        context.Client.CountIn(body.Length);
         bool mayUseId =
             request.TransactionalId is null || context.Access.AllowsTransactionalId(AclOperation.Write, request.TransactionalId);
         IReadOnlyDictionary<Guid, string>? names =

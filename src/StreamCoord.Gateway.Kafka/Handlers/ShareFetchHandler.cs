@@ -107,6 +107,7 @@ internal sealed class ShareFetchHandler(
         };
         long sizeBytes = taken.Sum(each => (long)each.Data.Bytes.Length);
         context.Throttle.Delivered(sizeBytes);
+        context.Client.CountOut(sizeBytes);
         memory.Take(sizeBytes);
         return new(response, context.Version, hasTags: true, [.. taken.Select(each => each.Data), new Reservation(memory, sizeBytes)]);
     }

@@ -8,7 +8,7 @@ namespace StreamCoord.Gateway.Http;
 /// Enforces the user's Kafka quotas on HTTP requests. A request far over quota gets 429 with the time to wait; one slightly over is
 /// delayed. Also rechecks permissions while records are transferred. Thread-safe.
 /// </summary>
-internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authentication, TimeProvider time)
+internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authentication, TimeProvider time, UserTraffic? traffic = null)
 {
     /// <summary>HTTP clients have no client id, so only user quotas apply.</summary>
     private const string NoClientId = "";
@@ -41,6 +41,7 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
         (bool isTaken, TimeSpan wait) = quotas.Mutate(user, NoClientId, partitionCount, isStrict: true);
         if (!isTaken)
         {
+            traffic?.AddThrottle(user, wait);
             throw Throttled(QuotaKind.ControllerMutationRate, user, wait);
         }
     }
@@ -49,7 +50,14 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
     public TransferGuard CreateGuard(HttpContext context, RecordTransfer transfer)
     {
         string user = (context.Caller() ?? Principal.Anonymous).Name;
-        return new TransferGuard(context, authentication, bytes => quotas.Record(transfer.Kind, user, NoClientId, bytes), time);
+        return new TransferGuard(context, authentication, bytes => quotas.Record(transfer.Kind, user, NoClientId, bytes), time)
+        {
+            Counted = (bytes, wait) =>
+            {
+                traffic?.Add(transfer.Kind, user, bytes);
+                traffic?.AddThrottle(user, wait);
+            },
+        };
     }
 
     private static RequestException Throttled(QuotaKind kind, string user, TimeSpan wait) =>
@@ -73,6 +81,7 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
             TimeSpan ofBytes = quotas.Record(transfer.Kind, user, NoClientId, 0);
             if (ofBytes > WaitMax)
             {
+                traffic?.AddThrottle(user, ofBytes);
                 throw Throttled(transfer.Kind, user, ofBytes);
             }
             wait = ofBytes > wait ? ofBytes : wait;
@@ -80,6 +89,7 @@ internal sealed class HttpQuotas(ClientQuotas quotas, HttpAuthentication authent
         }
         if (wait > TimeSpan.Zero)
         {
+            traffic?.AddThrottle(user, wait);
             await Task.Delay(wait, time, context.RequestAborted);
         }
         long begun = time.GetTimestamp();

@@ -12,6 +12,9 @@ internal sealed class TransferGuard(HttpContext context, HttpAuthentication auth
 {
     private TimeSpan _wait;
 
+    /// <summary>Receives the bytes of each chunk and each delay, for the user's metrics.</summary>
+    public required Action<long, TimeSpan> Counted { get; init; }
+
     /// <summary>Checks permissions and waits for any throttle delay before the next chunk.</summary>
     /// <exception cref="RequestException">The permission was revoked.</exception>
     public async ValueTask PassAsync(CancellationToken stop)
@@ -21,6 +24,7 @@ internal sealed class TransferGuard(HttpContext context, HttpAuthentication auth
         {
             TimeSpan wait = _wait;
             _wait = TimeSpan.Zero;
+            Counted(0, wait);
             await Task.Delay(wait, time, stop);
             authentication.AdmitAgain(context);
         }
@@ -31,6 +35,7 @@ internal sealed class TransferGuard(HttpContext context, HttpAuthentication auth
     {
         if (bytes > 0)
         {
+            Counted(bytes, TimeSpan.Zero);
             _wait = count(bytes);
         }
     }

@@ -2,6 +2,7 @@ using Microsoft.Extensions.DependencyInjection;
 using StreamCoord.Figures;
 using StreamCoord.Grains.Jobs;
 using StreamCoord.Grains.Startup;
+using StreamCoord.Security;
 
 namespace StreamCoord.Grains.Figures;
 
@@ -16,6 +17,8 @@ internal sealed class FiguresFeature : IFeature
         services.AddSingleton(SampleStore.Topic);
         services.AddSingleton<NodeRates>();
         services.AddSingleton<RecentWriters>();
+        services.AddSingleton<UserTraffic>();
+        services.AddSingleton<UsageMetrics>();
         services.AddTransient<LedLogs>();
         services.AddSingleton<ClusterSurvey>();
         services.AddSingleton<SeriesReader>();

@@ -23,10 +23,7 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, In
 
     public async Task<LogReport> MeasureAsync(TopicId[]? topics, LogPosition[] positions)
     {
-        LeadershipRow[] led =
-        [
-            .. (topics?.SelectMany(rows.RowsOf) ?? rows.All).Where(row => (row.LeaderNode ?? row.InSync.Members[0].Node) == replicas.Self),
-        ];
+        LeadershipRow[] led = [.. (topics?.SelectMany(rows.RowsOf) ?? rows.All).Where(row => IsLedBy(replicas.Self, row))];
         List<LogFigures> logs = new(led.Length);
         List<LeadershipRow> unopened = MeasureInto(logs, led);
         if (_opening.IsCompleted && unopened.Count > 0)
@@ -45,8 +42,10 @@ internal sealed class LedLogs(ReplicaRegistry replicas, LeadershipCache rows, In
         return new LogReport(logs, _timestampsMs.Where(pair => pair.Value >= 0).ToDictionary(), isComplete);
     }
 
+    public static bool IsLedBy(NodeId node, LeadershipRow row) => (row.LeaderNode ?? row.InSync.Members[0].Node) == node;
+
     // An unreplicated partition begins to lead only when it is used. All its records are committed.
-    private static LogFigures? Measure(PartitionReplica? replica) =>
+    public static LogFigures? Measure(PartitionReplica? replica) =>
         replica is { Log: { Files.KnownSizeBytes: { } sizeBytes } log }
         && (replica.IsLeading ? replica.Admission.CheckRead() is null : replica.Row.HasOneCopy)
             ? new LogFigures(

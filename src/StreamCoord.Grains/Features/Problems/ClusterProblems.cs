@@ -12,11 +12,12 @@ namespace StreamCoord.Grains.Problems;
 
 /// <summary>
 /// Collects the problems of every <see cref="IProblemSource"/>. Its rounds keep their ages, and ask the other silos only while someone
-/// reads the metrics. One per silo; thread-safe.
+/// reads the metrics. The same survey supplies the groups' lag to <see cref="UsageMetrics"/>. One per silo; thread-safe.
 /// </summary>
 internal sealed class ClusterProblems(
     IEnumerable<IProblemSource> sources,
     ClusterSurvey survey,
+    UsageMetrics usage,
     TopicImages images,
     TimeProvider time,
     ILogger<ClusterProblems> logger
@@ -52,19 +53,7 @@ internal sealed class ClusterProblems(
         }
     }
 
-    public async Task<IReadOnlyList<ClusterProblem>> ListAsync()
-    {
-        // A silo that is starting lists what it waits for.
-        if (!images.Ready.IsCompletedSuccessfully)
-        {
-            return ListOwn();
-        }
-        Task<ClusterSnapshot> reading = _snapshot.ReadAsync();
-        await ((Task)reading).WaitAsync(Patience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
-        return reading.IsCompletedSuccessfully
-            ? List(await reading)
-            : [.. ListOwn(), Silent.Of("", "Not all silos have reported in time.", "cluster status")];
-    }
+    public async Task<IReadOnlyList<ClusterProblem>> ListAsync() => (await SurveyAsync()).Problems;
 
     public IReadOnlyList<ClusterProblem> List(ClusterSnapshot snapshot) =>
         ProblemLedger.Join([
@@ -94,7 +83,22 @@ internal sealed class ClusterProblems(
         _snapshot.Trim();
         ListOwn();
         _roundsLeft = Math.Max(0, _roundsLeft - 1);
-        _surveyed = _roundsLeft > 0 ? await ListAsync() : null;
+        (_surveyed, ClusterSnapshot? snapshot) = _roundsLeft > 0 ? await SurveyAsync() : default;
+        usage.Publish(snapshot);
+    }
+
+    private async Task<(IReadOnlyList<ClusterProblem> Problems, ClusterSnapshot? Snapshot)> SurveyAsync()
+    {
+        // A silo that is starting lists what it waits for.
+        if (!images.Ready.IsCompletedSuccessfully)
+        {
+            return (ListOwn(), null);
+        }
+        Task<ClusterSnapshot> reading = _snapshot.ReadAsync();
+        await ((Task)reading).WaitAsync(Patience, Time).ConfigureAwait(ConfigureAwaitOptions.SuppressThrowing);
+        return reading.IsCompletedSuccessfully
+            ? (List(await reading), await reading)
+            : ([.. ListOwn(), Silent.Of("", "Not all silos have reported in time.", "cluster status")], null);
     }
 
     private static string? DescribeUnread(ClusterSnapshot snapshot) =>

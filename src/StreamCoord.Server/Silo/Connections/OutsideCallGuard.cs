@@ -20,7 +20,8 @@ internal sealed partial class OutsideCallGuard(
     AnonymousCallGuard anonymous,
     TimeProvider time,
     ILogger<OutsideCallGuard> logger,
-    IEventLog? events = null
+    IEventLog? events = null,
+    UserTraffic? traffic = null
 ) : IIncomingGrainCallFilter
 {
     /// <summary>
@@ -126,7 +127,9 @@ internal sealed partial class OutsideCallGuard(
             context.Request.SetArgument(0, identify(call));
         }
         OutsideCall.Current = call;
+        traffic?.AddIn(access.Caller.Principal.Name, CarriedRecords.BytesIn(context.Request));
         await context.Invoke();
+        traffic?.AddOut(access.Caller.Principal.Name, CarriedRecords.BytesOut(context.Response));
         if (right.Show is { } show && context.Response is { Result: { } reply })
         {
             context.Response = Response.FromResult(show(access with { Filters = true }, reply));

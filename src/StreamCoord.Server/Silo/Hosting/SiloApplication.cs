@@ -157,9 +157,7 @@ internal static class SiloApplication
         if (setup.OwnsProcess)
         {
             application.Services.GetRequiredService<FamiliarMetrics>();
-            application
-                .MapPrometheusScrapingEndpoint("/metrics")
-                .WithMetadata(options.Authorization.ProtectsMetadata ? [new ClusterNeeds(AclOperation.Describe)] : []);
+            MetricsEndpoint.Map(application, options.Authorization);
         }
         return application;
     }

@@ -5,6 +5,7 @@ using OpenTelemetry.Metrics;
 using OpenTelemetry.Resources;
 using OpenTelemetry.Trace;
 using StreamCoord.Grains.ClientMetrics;
+using StreamCoord.Grains.Figures;
 using StreamCoord.Silo.Connections;
 using StreamCoord.Silo.Options;
 
@@ -50,7 +51,7 @@ internal static class Telemetry
         builder.Services.AddSingleton<FamiliarMetrics>();
         OpenTelemetryBuilder telemetry = builder
             .Services.AddOpenTelemetry()
-            .ConfigureResource(resource => resource.AddService("streamcoord", serviceInstanceId: identity.NodeId.ToString()))
+            .ConfigureResource(resource => Name(resource, identity))
             .WithMetrics(metrics => metrics.AddMeter(Meters).AddView(Bound).AddView(FamiliarMetrics.Rename).AddPrometheusExporter());
         CollectorSettings? ofMetrics = CollectorSettings.Read(configuration, CollectorSettings.Metrics);
         CollectorSettings? ofTraces = CollectorSettings.Read(configuration, CollectorSettings.Traces);
@@ -62,11 +63,18 @@ internal static class Telemetry
             );
             SendToCollectors(telemetry, ofMetrics, ofTraces);
         }
+        if (ofMetrics is not null)
+        {
+            builder.Services.AddHostedService(_ => new UsageExport(builder.Configuration, identity, ofMetrics));
+        }
     }
 
     /// <summary>Sends the metrics that Kafka clients push to a collector.</summary>
     public static void ForwardClientMetrics(this IServiceCollection services, CollectorSettings collector) =>
         services.AddSingleton(collector).AddSingleton<IMetricsCollector, OtlpCollector>();
+
+    private static void Name(ResourceBuilder resource, ClusterIdentity identity) =>
+        resource.AddService("streamcoord", serviceInstanceId: identity.NodeId.ToString());
 
     // HTTP request metrics are exempt, because they are labelled by path, method and status.
     private static MetricStreamConfiguration? Bound(Instrument instrument) =>
@@ -75,6 +83,8 @@ internal static class Telemetry
             RequestsMeter or QueuesMeter => null,
             // The HTTP gateway's use of the client is counted as its requests.
             Client.ClientMetrics.MeterName => MetricStreamConfiguration.Drop,
+            // MetricsEndpoint writes them for each caller, and a collector gets them from a provider of their own.
+            UsageMetrics.MeterName => MetricStreamConfiguration.Drop,
             _ => new MetricStreamConfiguration { CardinalityLimit = LabelCombinationsMax },
         };
 
@@ -100,5 +110,29 @@ internal static class Telemetry
         (options.Endpoint, options.Headers, options.TimeoutMilliseconds) = (collector.Endpoint, collector.HeaderList, collector.TimeoutMs);
         options.Protocol = collector.UsesHttp ? OtlpExportProtocol.HttpProtobuf : OtlpExportProtocol.Grpc;
         options.Compression = collector.UsesGzip ? OtlpExportCompression.GZip : OtlpExportCompression.None;
+    }
+
+    /// <summary>Sends the metrics by topic, group and user to a collector. The main provider would serve them to all.</summary>
+    private sealed class UsageExport(IConfiguration settings, ClusterIdentity identity, CollectorSettings collector)
+        : IHostedService,
+            IDisposable
+    {
+        private MeterProvider? _provider;
+
+        public Task StartAsync(CancellationToken cancellationToken)
+        {
+            _provider = Sdk.CreateMeterProviderBuilder()
+                .ConfigureServices(services => services.AddSingleton(settings))
+                .ConfigureResource(resource => Name(resource, identity))
+                .AddMeter(UsageMetrics.MeterName)
+                .AddView(_ => new MetricStreamConfiguration { CardinalityLimit = UsageReport.RowsMax })
+                .AddOtlpExporter(options => Configure(options, collector))
+                .Build();
+            return Task.CompletedTask;
+        }
+
+        public Task StopAsync(CancellationToken cancellationToken) => Task.CompletedTask;
+
+        public void Dispose() => _provider?.Dispose();
     }
 }

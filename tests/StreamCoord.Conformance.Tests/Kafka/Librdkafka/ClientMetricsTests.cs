@@ -80,6 +80,7 @@ public sealed class ClientMetricsTests(SharedSilo shared)
             collector.Has("org.apache.kafka.producer.", ("client_id", "shop"), ("principal", "User:ANONYMOUS"), ("node_id", "1"))
         );
         await Poll.UntilAsync(() => collector.Has("streamcoord.clients.pushes", ("service.name", "streamcoord")));
+        await Poll.UntilAsync(() => collector.Has("streamcoord.topic.appended", ("service.name", "streamcoord"), ("topic", "orders")));
 
         collector.Refuse(true);
         await Poll.UntilAsync(HasProblemAsync);

@@ -5,7 +5,7 @@ using StreamCoord.Security;
 namespace StreamCoord.Grains.Apps;
 
 /// <summary>Applies the caller's quotas to the calls of topics and partitions, by delaying them. One per silo; thread-safe.</summary>
-internal sealed class AppQuotas(ClientQuotas quotas, TimeProvider time)
+internal sealed class AppQuotas(ClientQuotas quotas, UserTraffic traffic, TimeProvider time)
 {
     /// <summary>A grain call has no client id, so only user quotas apply.</summary>
     private const string NoClientId = "";
@@ -21,6 +21,7 @@ internal sealed class AppQuotas(ClientQuotas quotas, TimeProvider time)
 
     public void Count(QuotaKind kind, long bytes)
     {
+        traffic.Add(kind, User, bytes);
         if (!quotas.IsEmpty)
         {
             quotas.Record(kind, User, NoClientId, bytes);
@@ -31,6 +32,7 @@ internal sealed class AppQuotas(ClientQuotas quotas, TimeProvider time)
     {
         if (quotas.Mutate(User, NoClientId, partitionCount, isStrict: true) is (false, var wait))
         {
+            traffic.AddThrottle(User, wait);
             throw Throttled(QuotaKind.ControllerMutationRate, wait);
         }
     }
@@ -49,6 +51,7 @@ internal sealed class AppQuotas(ClientQuotas quotas, TimeProvider time)
         (TimeSpan wait, QuotaKind exceeded) = ((QuotaKind[])[kind, QuotaKind.RequestPercentage]).Max(each =>
             (quotas.Record(each, User, NoClientId, 0), each)
         );
+        traffic.AddThrottle(User, wait);
         await (wait <= WaitMax ? Task.Delay(wait, time, cancelled) : throw Throttled(exceeded, wait));
         long begun = time.GetTimestamp();
         Task<T> served = call();
