@@ -50,11 +50,19 @@ public sealed class FigureTests(SharedCluster shared)
                     await cluster.SendUntilAsync(HttpMethod.Post, $"/v1/groups/sum-{group}/offsets", offsets, HttpStatusCode.NoContent);
                 }
             }
-            JsonElement topic = (await cluster.SendUntilAsync(HttpMethod.Get, "/v1/topics/summed", null, HttpStatusCode.OK)).Json;
-            long sizeBytes = topic.GetProperty("size_bytes").GetInt64();
+            // A repeated request may have stored its record twice.
+            long count = 0;
+            for (int partition = 0; partition < 3; partition++)
+            {
+                string path = $"/v1/topics/summed/partitions/{partition}/records";
+                HttpAnswer page = await cluster.SendUntilAsync(HttpMethod.Get, path, null, HttpStatusCode.OK);
+                count += page.Json.GetProperty("records").GetArrayLength();
+            }
+            // A batch with one empty record has 68 bytes.
+            long sizeBytes = 68 * count;
 
             await AwaitSumsAsync();
-            Assert.Equal(3, (await ScrapeAsync("streamcoord_topic_appended_records_total")).Sum());
+            Assert.Equal(count, (await ScrapeAsync("streamcoord_topic_appended_records_total")).Sum());
             Assert.Equal(sizeBytes, (await ScrapeAsync("streamcoord_topic_appended_bytes_total")).Sum());
 
             await cluster.Nodes[0].KillAsync();
@@ -68,7 +76,7 @@ public sealed class FigureTests(SharedCluster shared)
                 await Poll.ForAsync(() => ScrapeAsync("streamcoord_topic_size_bytes"), sizes => sizes.Sum() == sizeBytes, describe: Show);
                 await Poll.ForAsync(
                     () => ScrapeAsync("streamcoord_group_lag_records"),
-                    lags => lags.SequenceEqual(Enumerable.Repeat(3L, Groups)),
+                    lags => lags.SequenceEqual(Enumerable.Repeat(count, Groups)),
                     describe: Show
                 );
             }

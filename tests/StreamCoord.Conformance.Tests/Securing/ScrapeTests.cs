@@ -1,7 +1,6 @@
 using System.Diagnostics;
 using System.Globalization;
 using System.Net;
-using System.Net.Http.Json;
 using System.Security.Cryptography.X509Certificates;
 using System.Text;
 using System.Text.Json;
@@ -48,7 +47,7 @@ public sealed partial class ScrapeTests : IDisposable
         Assert.Equal(0, (await ScrapeAsync(prometheus))[$"topic_appended_records_total{Orders}"]);
 
         await ProduceOldRecordAsync(http);
-        await http.GetStringAsync("/v1/topics/orders/partitions/0/records/0", Stop);
+        await http.GetStringAsync("/v1/topics/orders/partitions/0/records/0/value", Stop);
         string kcat = await SaveSettingsAsync("kafka");
         await ClientProgram.RunAsync([Value], "kcat", "-F", kcat, "-P", "-t", "orders");
         await ClientProgram.RunAsync([], "kcat", "-F", kcat, "-C", "-t", "orders", "-o", "1", "-e");
@@ -76,7 +75,7 @@ public sealed partial class ScrapeTests : IDisposable
         Assert.Equal(HttpStatusCode.Forbidden, (await http.GetAsync("/metrics", Stop)).StatusCode);
         await RunAsync("acls remove --principal prometheus --operation describe --topic orders --deny");
 
-        await RunAsync("groups delete billing --yes");
+        await RunAsync("groups delete billing");
         Assert.DoesNotContain("billing", await prometheus.GetStringAsync("/metrics", Stop), StringComparison.Ordinal);
         Assert.Contains($"topic_size_bytes{Orders}", await ScrapeAsync(prometheus));
         await RunAsync("topics delete orders --yes");
