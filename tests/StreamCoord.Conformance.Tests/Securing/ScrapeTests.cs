@@ -48,7 +48,7 @@ public sealed partial class ScrapeTests : IDisposable
 
         await ProduceOldRecordAsync(http);
         await http.GetStringAsync("/v1/topics/orders/partitions/0/records/0/value", Stop);
-        string kcat = await SaveSettingsAsync("kafka");
+        string kcat = await SaveSettingsAsync(silo, "kafka");
         await ClientProgram.RunAsync([Value], "kcat", "-F", kcat, "-P", "-t", "orders");
         await ClientProgram.RunAsync([], "kcat", "-F", kcat, "-C", "-t", "orders", "-o", "1", "-e");
         await UseGrainsAsync(silo);
@@ -96,7 +96,7 @@ public sealed partial class ScrapeTests : IDisposable
         // One record exceeds this for more than a minute.
         await RunAsync("quotas set --principal <default> producer_byte_rate=100");
 
-        await ClientProgram.RunAsync([Value], "kcat", "-F", await SaveSettingsAsync("kafka"), "-P", "-t", "orders");
+        await ClientProgram.RunAsync([Value], "kcat", "-F", await SaveSettingsAsync(silo, "kafka"), "-P", "-t", "orders");
         await ProduceOldRecordAsync(http);
         await Assert.ThrowsAsync<HttpRequestException>(() => ProduceOldRecordAsync(http));
         await orders.Produce(new TopicRecord("k", Value), Stop);
@@ -365,13 +365,18 @@ public sealed partial class ScrapeTests : IDisposable
     private async Task<ToolResult> RunAsync(string line) =>
         (await Tool.RunAsync([.. line.Split(' '), "--profile", Path.Combine(Data, "profile.json")], Password)).Done();
 
-    private async Task<string> SaveSettingsAsync(string user)
+    private async Task<string> SaveSettingsAsync(SiloProcess silo, string user)
     {
-        await File.WriteAllTextAsync(
-            _directory.Combine(user),
-            (await RunAsync($"connect {user} --for librdkafka --with-password")).Out,
-            Stop
-        );
+        string settings = $"""
+            bootstrap.servers={silo.Kafka}
+            security.protocol=SASL_SSL
+            ssl.ca.location={Authority}
+            sasl.mechanisms=PLAIN
+            sasl.username={user}
+            sasl.password={Password}
+
+            """;
+        await File.WriteAllTextAsync(_directory.Combine(user), settings, Stop);
         return _directory.Combine(user);
     }
 }
