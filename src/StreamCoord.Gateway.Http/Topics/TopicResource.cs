@@ -41,7 +41,8 @@ internal sealed class TopicResource(IGrainFactory grains, ClusterIdentity cluste
         IReadOnlyList<string> names = await grains.GetGrain<ITopicCatalogueGrain>(0).List();
         TopicReply[] replies = await Task.WhenAll(
             names
-                .Where(name => !TopicName.IsInternal(name) && context.AllowsTopic(AclOperation.DescribeConfigs, name))
+                .Where(name => !TopicName.IsInternal(name))
+                .Where(name => context.AllowsTopic(AclOperation.Describe, name) && context.AllowsTopic(AclOperation.DescribeConfigs, name))
                 .Order(StringComparer.Ordinal)
                 .Select(name => grains.GetGrain<ITopicGrain>(name).Describe())
         );

@@ -18,7 +18,7 @@ public sealed class ScriptGuardTests(UndoSite fixture) : IClassFixture<UndoSite>
         schemas check, schemas describe, schemas diff, schemas get, schemas list, schemas sample, search, security check, sessions list,
         storage print, tables attach, tables describe, tables list, tables rows, tables verify, tier status, tokens list, topics describe,
         topics export, topics list, topics offsets, topics verify, users list, znodes compare, znodes export, znodes find, znodes get,
-        znodes getAcl, znodes history, znodes ls, znodes stat, znodes watch, znodes watchers, teams describe, teams list
+        znodes getAcl, znodes history, znodes ls, znodes stat, znodes watch, znodes watchers, teams describe, teams list, export
         """;
 
     /// <summary>They add or move data, or do the work of a consumer, and remove nothing.</summary>
@@ -42,8 +42,8 @@ public sealed class ScriptGuardTests(UndoSite fixture) : IClassFixture<UndoSite>
     /// <summary>It only reports the loss, unless it gets --accept-loss.</summary>
     private const string WithOwnFlag = "cluster elect-unclean";
 
-    /// <summary>Final too, but they need a backup or a damaged tier, which the tests of restores and of the tier have.</summary>
-    private const string FinalElsewhere = "backups restore, tier discard-damaged, tier unexplained";
+    /// <summary>Final too, but they need a file, a backup or a damaged tier, which their own tests have.</summary>
+    private const string FinalElsewhere = "apply, backups restore, tier discard-damaged, tier unexplained";
 
     /// <summary>Lines that cannot be undone.</summary>
     private static readonly string[] Final =

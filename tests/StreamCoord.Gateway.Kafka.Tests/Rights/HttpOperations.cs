@@ -196,6 +196,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/znodes:multi: Delete Topic
         POST /v1/tx: Write Topic
         POST /v1/topics: Create Topic
+        GET /v1/topic-definitions: shown Describe Topic, DescribeConfigs Topic
         POST /v1/topics/{topic}/records: Write Topic
         POST /v1/topics/{topic}/records:batch: Write Topic
         PUT /v1/groups/{group}/consumers/{instance}: Read Group Read Topic
@@ -241,6 +242,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/queues/{group}: Describe Group
         GET /v1/queues/{group}/configs: DescribeConfigs Group
         PATCH /v1/queues/{group}/configs: AlterConfigs Group
+        POST /v1/queues/{group}/configs:check: AlterConfigs Group
         POST /v1/queues/{group}/topics/{topic}/take: Read Group Read Topic
         POST /v1/queues/{group}/topics/{topic}/reset: Read Group Read Topic
         POST /v1/queues/{group}/complete: Read Group
