@@ -5,7 +5,6 @@ using StreamCoord.Grains.Figures;
 using StreamCoord.Groups;
 using StreamCoord.Security;
 using StreamCoord.Silo.Hosting;
-using StreamCoord.TestSupport;
 
 namespace StreamCoord.Silo.Tests.Browsing;
 
