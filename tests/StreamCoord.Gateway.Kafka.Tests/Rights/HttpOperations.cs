@@ -196,7 +196,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/znodes:multi: Delete Topic
         POST /v1/tx: Write Topic
         POST /v1/topics: Create Topic
-        GET /v1/topic-definitions: shown Describe Topic, DescribeConfigs Topic
+        GET /v1/topic-definitions: shown Describe Topic DescribeConfigs Topic
         POST /v1/topics/{topic}/records: Write Topic
         POST /v1/topics/{topic}/records:batch: Write Topic
         PUT /v1/groups/{group}/consumers/{instance}: Read Group Read Topic

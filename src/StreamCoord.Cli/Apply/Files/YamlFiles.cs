@@ -37,9 +37,7 @@ internal static class YamlFiles
         }
         catch (Exception failure) when (failure is IOException or UnauthorizedAccessException or ArgumentException)
         {
-            throw CliException.Usage(
-                Directory.Exists(path) ? $"{place}: {path} is a directory. Name its files." : $"{place}: {CliException.SentenceOf(failure)}"
-            );
+            throw CliException.Usage($"{place}: {CliException.SentenceOf(failure)} Name a file that you can read.");
         }
     }
 
