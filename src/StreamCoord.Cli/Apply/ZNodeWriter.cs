@@ -19,10 +19,12 @@ internal sealed class ZNodeWriter(Invocation call)
 
     /// <summary>Returns why a file cannot have this znode, or null. Writing a service znode could delete a topic.</summary>
     public async Task<string?> CheckAsync(string path) =>
-        await FindServiceZNodeAsync(path) is null ? null : $"{path} belongs to the service. Choose another path.";
+        ServiceZNodes.ToTablePath(path, await _root.Value) is { } inTable && ServiceZNodes.Find(inTable) is not null
+            ? $"{path} belongs to the service. Choose another path."
+            : null;
 
-    /// <summary>Whether applications can have znodes at or below a path.</summary>
-    public async Task<bool> IsForAppsAsync(string path) => await FindServiceZNodeAsync(path) is null or { Path: "/" or "/config" };
+    /// <summary>Whether a path has only the service's znodes below it, which a caller may not be allowed to list.</summary>
+    public async Task<bool> IsConfidentialAsync(string path) => await _root.Value is var root && ServiceZNodes.IsConfidential(path, root);
 
     /// <summary>Creates a znode and its missing parents.</summary>
     public async Task<Stat> CreateAsync(string path, byte[]? data, IReadOnlyList<string>? acl)
@@ -50,9 +52,6 @@ internal sealed class ZNodeWriter(Invocation call)
     }
 
     public Task DeleteAsync(string path, int version) => WriteAsync(new("delete", path, Version: version));
-
-    private async Task<ServiceZNode?> FindServiceZNodeAsync(string path) =>
-        ServiceZNodes.ToTablePath(path, await _root.Value) is { } inTable ? ServiceZNodes.Find(inTable) : null;
 
     // Returns true if this call has created the znode.
     private async Task<bool> EnsureAsync(string path)

@@ -5,6 +5,7 @@ using StreamCoord.Api.Models;
 using StreamCoord.Cli.Commands;
 using StreamCoord.Configuration;
 using StreamCoord.Grains.Topics;
+using StreamCoord.Security;
 using StreamCoord.Topics;
 using TopicCreation = StreamCoord.Api.Models.TopicCreation;
 
@@ -42,11 +43,10 @@ internal sealed class TopicSection(Target target, TeamSection teams) : Section<T
             (string name, TeamDefinition team) in _partitions.Any(each => each.Value.Added > 0) ? await teams.ListAfterwardsAsync() : []
         )
         {
+            var owner = new TeamSet([new Team(name, team.Prefix!)]);
             (long Present, long Added)[] own =
             [
-                .. _partitions
-                    .Where(each => TopicName.Fold(each.Key).StartsWith(TopicName.Fold(team.Prefix!), StringComparison.Ordinal))
-                    .Select(each => each.Value),
+                .. _partitions.Where(each => owner.OfTopic(each.Key) is not null).Select(each => each.Value),
             ];
             if (own.Any(each => each.Added > 0) && own.Sum(each => each.Present + each.Added) is var total && total > team.MaxPartitions)
             {

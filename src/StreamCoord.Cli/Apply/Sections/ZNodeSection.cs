@@ -161,7 +161,7 @@ internal sealed partial class ZNodeSection(Target target, IReadOnlyList<string> 
     }
 
     private async Task<IEnumerable<string>> ListChildrenAsync(string path) =>
-        await Target.ZNodes.IsForAppsAsync(path) && await Call.Gateway.FindChildrenAsync(path, Call.Stop) is { } names
+        !await Target.ZNodes.IsConfidentialAsync(path) && await Call.Gateway.FindChildrenAsync(path, Call.Stop) is { } names
             ? names.Select(name => ZNodeCommands.Join(path, name))
             : [];
 
