@@ -15,7 +15,7 @@ public sealed class TeamFileTests(SubtreeOwnerTests.Server server) : IClassFixtu
     private const string Inventory = "inventory: /shop/inventory\n";
 
     private const string Shop = """
-        topics: {shop.orders: {partitions: 2}}
+        topics: {shop.orders: {partitions: 2, configs: {streamcoord.undo.ms: 1h}}}
         queues: {shop.packers: {topic: shop.orders}}
         schemas: {shop.orders-value: {type: avro, schema: '"string"'}}
         znodes: {/shop/color: {data: blue, acl: [world:anyone:cdrwa]}}
