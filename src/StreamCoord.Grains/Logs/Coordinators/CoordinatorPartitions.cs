@@ -78,7 +78,14 @@ internal abstract class CoordinatorPartitions<TTerm>(
     {
         try
         {
-            return replica.Log is { Stalls.IsStalled: true, Files.KnownSizeBytes: null } || await replica.HasRecordsAsync();
+            if (replica.Log is { Stalls.IsStalled: true, Files.KnownSizeBytes: null })
+            {
+                return true;
+            }
+            // A background job may have opened the log just before the stall, and its recovery then does not end either.
+            Task<bool> found = replica.HasRecordsAsync().AsTask();
+            found.Ignore();
+            return (replica.Log.Stalls.IsStalled && !found.IsCompleted) || await found;
         }
         catch (IOException)
         {
