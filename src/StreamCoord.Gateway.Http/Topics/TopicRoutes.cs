@@ -62,7 +62,8 @@ internal static class TopicRoutes
             "/v1/topic-definitions",
             topics.ListDefinitionsAsync,
             "Topics",
-            "List the topics with their ids and their own configs"
+            "List the topics with their ids and their own configs",
+            new CallerNeeded()
         );
         routes.MapModel(
             "POST",
