@@ -7,7 +7,7 @@ public sealed class AccessCommandTests(OneSilo silo)
     {
         (await silo.RunAsync(["users", "set", "tool/user"], "sesame\n")).Done();
 
-        Assert.Contains("tool/user SCRAM-SHA-256,SCRAM-SHA-512", (await silo.RunAsync(["users", "list"])).Done().Lines);
+        Assert.Matches("(?m)^tool/user +SCRAM-SHA-256,SCRAM-SHA-512$", (await silo.RunAsync(["users", "list"])).Done().Out);
         (await silo.RunAsync(["users", "delete", "tool/user"])).Done();
         Assert.Equal(ExitCodes.Refused, (await silo.RunAsync(["users", "delete", "tool/user"])).Code);
     }

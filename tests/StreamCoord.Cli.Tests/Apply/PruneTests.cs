@@ -60,6 +60,7 @@ public sealed class PruneTests(OneSilo silo) : IDisposable
         (await _work.RunAsync("topics create X-older")).Done();
         (await _work.ApplyAsync(Nothing + "topics: {X-older: , X-replaced: , X-own: }")).Done();
         (await _work.ApplyAsync(Nothing + "topics: {X-sibling: }", name: "b.yaml")).Done();
+        (await _work.ApplyAsync(Nothing + "topics: {X-older: , X-replaced: , X-own: , X-sibling: }")).Done();
         (await _work.ApplyAsync("inventory: /X/other\ntopics: {X-namesake: }", name: "other/a.yaml")).Done();
         (await _work.RunAsync("topics delete X-replaced")).Done();
         (await _work.RunAsync("topics create X-replaced")).Done();
@@ -94,6 +95,16 @@ public sealed class PruneTests(OneSilo silo) : IDisposable
         (await _work.ApplyAsync(Nothing + "topics: {X: {configs: {" + config + "}}}")).Done();
 
         Assert.Contains(expected, (await _work.ApplyAsync(Nothing, "--prune --yes")).Out);
+        Assert.True(await _work.HasTopicAsync("X"));
+    }
+
+    [Fact]
+    public async Task TheTopicOfAQueueThatIsStillListed_IsRefused()
+    {
+        const string Queue = Nothing + "queues: {X: {topic: X}}\n";
+        (await _work.ApplyAsync(Queue + "topics: {X: }")).Done();
+
+        Assert.Contains("The files still list the queue 'X'", (await _work.ApplyAsync(Queue, "--prune")).Out);
         Assert.True(await _work.HasTopicAsync("X"));
     }
 

@@ -4,6 +4,11 @@ namespace StreamCoord.Cli.Apply;
 /// <param name="inventoryOf">The inventory of each given file that names one, by the file's path.</param>
 internal sealed class Ownership(IReadOnlyDictionary<string, Inventory> inventoryOf)
 {
+    private readonly HashSet<(Inventory Inventory, string File)> _given =
+    [
+        .. inventoryOf.Select(file => (file.Value, Path.GetFileName(file.Key))),
+    ];
+
     public IReadOnlyList<Inventory> Inventories { get; } = [.. inventoryOf.Values.Distinct()];
 
     /// <summary>
@@ -11,12 +16,9 @@ internal sealed class Ownership(IReadOnlyDictionary<string, Inventory> inventory
     /// out: a run that forgets a file must not delete that file's objects.
     /// </summary>
     public IEnumerable<string> Keys =>
-        inventoryOf
-            .SelectMany(file => file.Value.Objects.Where(each => each.Value.File == Path.GetFileName(file.Key)))
-            .Select(each => each.Key)
-            .Distinct();
+        _given.SelectMany(file => file.Inventory.Objects.Where(each => each.Value.File == file.File)).Select(each => each.Key).Distinct();
 
-    /// <summary>Records that a file lists an object. It becomes that file's if it is new, or if one of these inventories has it.</summary>
+    /// <summary>Records that a file lists an object. It becomes that file's if it is new, or if a given file has created it.</summary>
     /// <param name="key">The object's key.</param>
     /// <param name="file">The file's path.</param>
     /// <param name="identity">The object's identity; null if it does not exist.</param>
@@ -25,7 +27,13 @@ internal sealed class Ownership(IReadOnlyDictionary<string, Inventory> inventory
         bool isOurs = identity is null;
         foreach (Inventory inventory in Inventories)
         {
-            isOurs |= inventory.Objects.Remove(key, out Created? created) && (created.Identity ?? identity) == identity;
+            if (
+                inventory.Objects.TryGetValue(key, out Created? created) && (identity is null || _given.Contains((inventory, created.File)))
+            )
+            {
+                inventory.Objects.Remove(key);
+                isOurs |= (created.Identity ?? identity) == identity;
+            }
         }
         if (isOurs && inventoryOf.TryGetValue(file, out Inventory? own))
         {

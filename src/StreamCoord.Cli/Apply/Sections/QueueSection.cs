@@ -31,6 +31,9 @@ internal sealed class QueueSection(Target target) : Section<QueueCreation, Queue
         }
     }
 
+    /// <summary>Returns a listed queue that has its jobs in a topic, or null.</summary>
+    public string? FindReader(string topic) => Listed.FirstOrDefault(queue => queue.Value.Topic == topic).Key;
+
     public override async Task<JsonNode> ExportAsync()
     {
         JsonObject queues = [];

@@ -17,6 +17,7 @@ internal abstract class Section(string key)
     {
         var roles = new RoleSection(target);
         var teams = new TeamSection(target, roles);
+        var queues = new QueueSection(target);
         return
         [
             teams,
@@ -26,8 +27,8 @@ internal abstract class Section(string key)
             roles,
             new SchemaSection(target),
             new ZNodeSection(target, exportedSubtrees ?? []),
-            new TopicSection(target, teams),
-            new QueueSection(target),
+            new TopicSection(target, teams, queues),
+            queues,
         ];
     }
 

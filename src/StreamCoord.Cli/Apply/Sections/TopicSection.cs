@@ -12,7 +12,8 @@ using TopicCreation = StreamCoord.Api.Models.TopicCreation;
 namespace StreamCoord.Cli.Apply;
 
 /// <summary>Topics. What an entry leaves out stays as it is, but its configs are all that the topic sets.</summary>
-internal sealed class TopicSection(Target target, TeamSection teams) : Section<TopicCreation, TopicDefinition>(target, "topics", "topic")
+internal sealed class TopicSection(Target target, TeamSection teams, QueueSection queues)
+    : Section<TopicCreation, TopicDefinition>(target, "topics", "topic")
 {
     // For the comparison in progress: each topic's partitions today, and those that its step adds.
     private readonly ConcurrentDictionary<string, (long Present, long Added)> _partitions = new();
@@ -159,6 +160,10 @@ internal sealed class TopicSection(Target target, TeamSection teams) : Section<T
     protected override async Task<Step> DeleteAsync(string name, TopicDefinition present)
     {
         await Target.RequireAsync("DELETE", topic: name);
+        if (queues.FindReader(name) is { } queue)
+        {
+            throw Target.Obstacle($"The files still list the queue '{queue}', which reads it. List the topic again, or remove the queue.");
+        }
         if (Protection.IsOn(present.Configs))
         {
             throw Target.Obstacle(Protection.Refuse(name, "delete it"));
