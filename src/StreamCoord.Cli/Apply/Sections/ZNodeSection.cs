@@ -20,8 +20,8 @@ internal sealed partial class ZNodeSection(Target target, IReadOnlyList<string> 
     private const string Open = "world:anyone:cdrwa";
     private const int ShownCharsMax = 80;
 
-    // A 'digest' entry that was read without the permission to administer has an x for its hash, and matches nobody. The scheme 'auth' is
-    // stored as the caller's own identity, so it would never match the file.
+    // A 'digest' entry that was read without the admin permission has an x for its hash, so no user matches it. The scheme 'auth' is stored
+    // as the caller's own identity, so it would never match the file.
     [GeneratedRegex("^(?<who>world:anyone|(sasl|x509|ip):.+|digest:[^:]+:[^:]{2,}):(?<permissions>[cdrwa]*)$")]
     private static partial Regex AclEntry { get; }
 
