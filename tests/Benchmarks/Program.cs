@@ -63,6 +63,9 @@ static async Task<int> RunAsync(string[] args)
         case "console-api" when args.Length > 1:
             await ConsoleApiLoad.RunAsync(args[1]);
             return 0;
+        case "apply" when args.Length > 1:
+            await ApplyLoad.RunAsync(args[1], args.Length > 2 ? int.Parse(args[2], CultureInfo.InvariantCulture) : 1_000);
+            return 0;
         case "scrape" when args.Length > 1:
             await ScrapeLoad.RunAsync(args[1], args.Length > 2 ? int.Parse(args[2], CultureInfo.InvariantCulture) : 1_000);
             return 0;
@@ -190,6 +193,7 @@ static async Task<int> RunAsync(string[] args)
                 queue-delays             a million waiting records
                 console-pages SILO       the first page, the idle cost and ten live pages, in Chromium
                 console-api SILO         search in a million records; lists of 10,000 topics and groups
+                apply TOOL [TOPICS]      a file of 1,000 or TOPICS topics, with five ACLs each
                 scrape SILO [TOPICS]     /metrics with 10,000 idle partitions in 1,000 or TOPICS topics, and 1,000 groups
                 search SILO              search by field in a million Avro and Protobuf records
                 schemas SILO             registrations, lookups, memory and startup of the schema registry
