@@ -52,7 +52,7 @@ public static class KafkaGateway
         services.AddSingleton<FetchSessions>();
         services.AddSingleton<ShareSessions>();
         services.AddSingleton<ShareTargets>();
-        services.AddSingleton<FetchPlanner>();
+        services.AddSingleton<FetchPlanner>().AddSingleton<ReaderNotes>();
         services.AddSingleton<FetchLimits>();
         services.AddSingleton<FetchReader>();
         services.AddSingleton<PreferredReplicas>();

@@ -68,6 +68,10 @@ internal sealed record NodeHealth(
     /// <summary>True if one of the node's transaction coordinators was unavailable.</summary>
     [Id(11)]
     internal bool LacksTransactions { get; init; }
+
+    /// <summary>The node's <see cref="RecentReaders"/>.</summary>
+    [Id(12)]
+    public IReadOnlyDictionary<TopicId, string[]>? Readers { get; init; }
 }
 
 /// <summary>A task of a stream processor. The application's id is also the name of its group.</summary>

@@ -104,6 +104,10 @@ internal static class ClusterCommands
         {
             await call.Terminal.Error.WriteLineAsync($"Partitions with one replica, whose broker must not fail: {single}.");
         }
+        if (reported.Any(problem => !doubts.Contains(problem.Message)))
+        {
+            call.Terminal.Note("The cluster lists further problems. See 'streamcoord problems'.");
+        }
         if (!seesAll)
         {
             await call.Terminal.Error.WriteLineAsync("The partitions are only those of the topics that you may describe.");

@@ -12,6 +12,7 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>The equivalent of kafka-consumer-groups.</summary>
 internal static class GroupCommands
 {
+    private static readonly Argument<string[]> Names = EachName.Argument("groups");
     private static readonly Argument<string> Group = new("group") { Description = "The group." };
     private static readonly Option<bool> Members = new("--members") { Description = "Show members instead of offsets." };
     private static readonly Option<bool> Tasks = new("--tasks") { Description = "Show a streams group's tasks instead of offsets." };
@@ -53,7 +54,7 @@ internal static class GroupCommands
                     },
                     ResetAsync
                 ),
-                (new Command("delete", "Delete a group without members, and its offsets.") { Group }, DeleteAsync),
+                (new Command("delete", "Delete groups without members, and their offsets.") { Names }, EachName.Run(Names, DeleteAsync)),
                 .. StuckCommands.All(),
                 .. JobCommands.OfConsumerGroups(),
             ]
@@ -321,12 +322,10 @@ internal static class GroupCommands
         return partitions;
     }
 
-    private static async Task<int> DeleteAsync(Invocation call)
+    private static async Task DeleteAsync(Invocation call, string name)
     {
-        string group = call.Value(Group);
-        await call.SendAsync(GroupApi.Remove(group));
-        call.Print(new JsonObject { ["deleted"] = group }, $"Deleted group {group}.");
-        return ExitCodes.Done;
+        await call.SendAsync(GroupApi.Remove(name));
+        call.Print(new JsonObject { ["deleted"] = name }, $"Deleted group {name}.");
     }
 
     private sealed record MemberRow(string ConsumerId, string? InstanceId, string ClientId, int PartitionCount);

@@ -13,6 +13,7 @@ namespace StreamCoord.Cli.Commands;
 internal static class QueueCommands
 {
     public static readonly Argument<string> Group = new("group") { Description = "The group." };
+    private static readonly Argument<string[]> Names = EachName.Argument("groups");
     private static readonly Argument<string> Topic = new("topic") { Description = "The topic." };
     private static readonly Argument<string> Receipt = new("receipt") { Description = "The receipt that 'take' printed." };
     private static readonly Option<int?> Count = Flags.Limit<int>("The most jobs to take. Default: 1.", "--count");
@@ -72,7 +73,7 @@ internal static class QueueCommands
                 (new Command("workers", "List a group's members.") { Group }, ListWorkersAsync),
                 .. JobCommands.All(),
                 (new Command("reset", "Reset a group without members.") { Group, Topic, To, LossConfirmation.Yes }, ResetAsync),
-                (new Command("delete", "Delete a group without members.") { Group, LossConfirmation.Yes }, DeleteAsync),
+                (new Command("delete", "Delete groups without members.") { Names, LossConfirmation.Yes }, EachName.Run(Names, DeleteAsync)),
             ]
         );
 
@@ -153,7 +154,11 @@ internal static class QueueCommands
         var changes = new QueueChanges(
             Pairs.Parse(call.Value(Set), Set.Name).ToDictionary(pair => pair.Key, pair => pair.Value is "" ? null : pair.Value)
         );
-        if (!isMissing && changes.Configs!.Any(EndsProtection) && await TryDescribeAsync(call) is not { Figures.Depth: 0 })
+        if (
+            !isMissing
+            && changes.Configs!.Any(EndsProtection)
+            && await TryDescribeAsync(call, call.Value(Group)) is not { Figures.Depth: 0 }
+        )
         {
             await LossConfirmation.RequireAsync(call, "This lets retention delete the group's unfinished jobs.");
         }
@@ -179,7 +184,7 @@ internal static class QueueCommands
             call.Value(Count),
             call.Value(Wait) ?? 0
         );
-        IReadOnlyList<string>? topics = (await TryDescribeAsync(call))?.Topics;
+        IReadOnlyList<string>? topics = (await TryDescribeAsync(call, call.Value(Group)))?.Topics;
         bool isNew = topics is null && await IsMissingAsync(call);
         TakenJobs taken = await call.SendAsync(route);
         if (isNew)
@@ -210,7 +215,7 @@ internal static class QueueCommands
     private static async Task<int> ResetAsync(Invocation call)
     {
         string to = call.TimeOf(call.Value(To)!);
-        if (to != "earliest" && await TryDescribeAsync(call) is { Figures: null or { Depth: > 0 } } queue)
+        if (to != "earliest" && await TryDescribeAsync(call, call.Value(Group)) is { Figures: null or { Depth: > 0 } } queue)
         {
             await LossConfirmation.AskAsync(
                 call,
@@ -220,26 +225,27 @@ internal static class QueueCommands
         return await ChangeAsync(call, QueueApi.Reset(call.Value(Group), call.Value(Topic), to), "Reset the group.");
     }
 
-    private static async Task<int> DeleteAsync(Invocation call)
+    private static async Task DeleteAsync(Invocation call, string name)
     {
-        if (await TryDescribeAsync(call) is ({ Figures: null or { Depth: > 0 } } or { Dead: > 0 }) and var queue)
+        if (await TryDescribeAsync(call, name) is ({ Figures: null or { Depth: > 0 } } or { Dead: > 0 }) and var queue)
         {
             await LossConfirmation.AskAsync(
                 call,
-                $"This forgets {Amount(queue.Figures?.Depth, "unfinished job")} and {Amount(queue.Dead ?? 0, "dead letter")}."
+                $"Deleting '{name}' forgets {Amount(queue.Figures?.Depth, "unfinished job")} and {Amount(queue.Dead ?? 0, "dead letter")}."
             );
         }
-        return await ChangeAsync(call, QueueApi.Remove(call.Value(Group)), "Deleted the group.");
+        await call.SendAsync(QueueApi.Remove(name));
+        call.Print(new { Group = name }, $"Deleted the group {name}.");
     }
 
     private static string Amount(long? count, string noun) => count is null ? $"an unknown number of {noun}s" : Counted.Of(count, noun);
 
     // The summary is used only for a warning. If the request is refused, the command continues without the warning.
-    private static async Task<QueueSummary?> TryDescribeAsync(Invocation call)
+    private static async Task<QueueSummary?> TryDescribeAsync(Invocation call, string name)
     {
         try
         {
-            return (await call.SendAsync(QueueApi.Describe(call.Value(Group)))).Queue;
+            return (await call.SendAsync(QueueApi.Describe(name))).Queue;
         }
         catch (CliException refusal) when (refusal.ExitCode == ExitCodes.Refused)
         {

@@ -3,7 +3,9 @@ using System.Globalization;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Problems;
+using StreamCoord.Topics;
 
 namespace StreamCoord.Cli.Commands;
 
@@ -11,6 +13,7 @@ namespace StreamCoord.Cli.Commands;
 internal static class TopicCommands
 {
     private static readonly Argument<string> Topic = new("topic") { Description = "The topic." };
+    private static readonly Argument<string[]> Named = EachName.Argument("topics");
     private static readonly Argument<string[]> Topics = new("topics")
     {
         Description = "The topics. Default: all.",
@@ -55,19 +58,25 @@ internal static class TopicCommands
                     new Command("describe", "Describe topics, their partitions and configs.") { Topics, TopicListCommands.Long },
                     DescribeAsync
                 ),
-                (new Command("create", "Create a topic.") { Topic, Partitions, ReplicationFactor, Configs, IfNotExists }, CreateAsync),
+                (
+                    new Command("create", "Create topics.") { Named, Partitions, ReplicationFactor, Configs, IfNotExists },
+                    ForEachNamed(CreateAsync)
+                ),
                 (
                     new Command("alter", "Raise the number of partitions, or change configurations.")
                     {
-                        Topic,
+                        Named,
                         Partitions,
                         Configs,
                         DeleteConfigs,
                         LossConfirmation.Yes,
                     },
-                    AlterAsync
+                    ForEachNamed(AlterAsync)
                 ),
-                (new Command("delete", "Delete a topic and its records.") { Topic, IfExists, LossConfirmation.Yes }, DeleteAsync),
+                (
+                    new Command("delete", "Delete topics and their records.") { Named, IfExists, LossConfirmation.Yes },
+                    ForEachNamed(DeleteAsync)
+                ),
                 (
                     new Command("delete-records", "Delete the oldest records of a topic's partitions.")
                     {
@@ -96,12 +105,20 @@ internal static class TopicCommands
 
     private static async Task<int> DescribeAsync(Invocation call) => await TopicListCommands.DescribeAsync(call, await TopicsOfAsync(call));
 
-    private static async Task<int> CreateAsync(Invocation call)
+    // In 'create orders 6' and 'alter orders -c a=1 b=2', the last word is not meant as a topic.
+    private static CommandLine.CommandAction ForEachNamed(Func<Invocation, string, Task> action) =>
+        call =>
+            call.Value(Named).Skip(1).FirstOrDefault(name => name.All(char.IsAsciiDigit) || name.Contains('=')) is { } stray
+                ? throw CliException.Usage(
+                    $"'{stray}' needs a flag before it, such as --partitions or --config. If it is a topic, name it first."
+                )
+                : EachName.Run(Named, action)(call);
+
+    private static async Task CreateAsync(Invocation call, string topic)
     {
-        string topic = call.Value(Topic);
         if (call.Value(IfNotExists) && await ExistsAsync(call, topic))
         {
-            return ExitCodes.Done;
+            return;
         }
         var body = new CreateTopicBody(
             topic,
@@ -111,10 +128,9 @@ internal static class TopicCommands
         );
         KafkaTopic created = await call.SendAsync(v3 => v3.CreateTopic(), ApiClient.Json(body));
         call.Print(created, $"Created topic {topic}.");
-        return ExitCodes.Done;
     }
 
-    private static async Task<int> AlterAsync(Invocation call)
+    private static async Task AlterAsync(Invocation call, string topic)
     {
         ConfigOperationBody[] changes =
         [
@@ -125,19 +141,42 @@ internal static class TopicCommands
         {
             throw CliException.Usage("Nothing to change: give --partitions, --config or --delete-config.");
         }
-        await (call.Value(Partitions) is null ? Task.CompletedTask : ConfirmGrowthAsync(call, call.Value(Topic)));
+        await (call.Value(Partitions) is null ? Task.CompletedTask : ConfirmGrowthAsync(call, topic));
         if (changes.Length > 0)
         {
             var body = new AlterConfigsBody(changes);
-            await LossConfirmation.RequireAsync(call, TopicApi.PreviewConfigs(call.Value(Topic)), body);
-            await call.SendAsync(v3 => v3.AlterTopicConfigs(call.Value(Topic)), ApiClient.Json(body));
+            await LossConfirmation.RequireAsync(call, TopicApi.PreviewConfigs(topic), body);
+            await call.SendAsync(v3 => v3.AlterTopicConfigs(topic), ApiClient.Json(body));
         }
         if (call.Value(Partitions) is { } partitions)
         {
-            await call.SendAsync(v3 => v3.GrowTopic(call.Value(Topic)), ApiClient.Json(new PartitionCountBody(partitions)));
+            await call.SendAsync(v3 => v3.GrowTopic(topic), ApiClient.Json(new PartitionCountBody(partitions)));
         }
-        call.Print(await TopicListCommands.DescribeAsync(call, call.Value(Topic)), $"Altered topic {call.Value(Topic)}.");
-        return ExitCodes.Done;
+        call.Print(await TopicListCommands.DescribeAsync(call, topic), $"Altered topic {topic}.");
+        await ExplainProtectionAsync(call, topic, changes);
+    }
+
+    // Protection sets configs that the user has not typed, and sets them again when they are removed.
+    private static async Task ExplainProtectionAsync(Invocation call, string topic, ConfigOperationBody[] changes)
+    {
+        bool isSwitched = changes.Any(change => change.Name == TopicConfigs.Protected);
+        if (!isSwitched && !changes.Any(change => change.Value is null && Protection.Pinned.Contains(change.Name)))
+        {
+            return;
+        }
+        KafkaConfig[] configs = await call.ListAsync(v3 => v3.TopicConfigs(topic).List());
+        string own = string.Join(
+            ", ",
+            Protection.Pinned.Where(name => configs.Any(each => each.Name == name && each.Source == "DYNAMIC_TOPIC_CONFIG"))
+        );
+        if (configs.Any(config => config is { Name: TopicConfigs.Protected, Value: "true" }))
+        {
+            call.Terminal.Note($"While the topic is protected, it sets these itself, so that no default can shorten them: {own}.");
+        }
+        else if (isSwitched && own != "")
+        {
+            call.Terminal.Note($"The topic still sets these itself: {own}. To follow a default again, use --delete-config.");
+        }
     }
 
     private static async Task ConfirmGrowthAsync(Invocation call, string topic)
@@ -149,12 +188,11 @@ internal static class TopicCommands
         await (warning is null ? Task.CompletedTask : LossConfirmation.RequireAsync(call, warning));
     }
 
-    private static async Task<int> DeleteAsync(Invocation call)
+    private static async Task DeleteAsync(Invocation call, string topic)
     {
-        string topic = call.Value(Topic);
         if (call.Value(IfExists) && !await ExistsAsync(call, topic))
         {
-            return ExitCodes.Done;
+            return;
         }
         await (call.Value(LossConfirmation.Yes) ? Task.CompletedTask : ConfirmDeletionAsync(call, topic));
         string[]? earlier = await ListUndoIdsAsync(call, topic);
@@ -166,7 +204,6 @@ internal static class TopicCommands
                 ids.Except(earlier).FirstOrDefault() is { } id ? $"To bring it back: streamcoord undo {id}" : "It was not kept for an undo."
             );
         }
-        return ExitCodes.Done;
     }
 
     // Null if the silo does not tell.

@@ -9,6 +9,7 @@ namespace StreamCoord.Cli.Commands;
 /// <summary>The equivalent of kafka-configs for users and passwords.</summary>
 internal static class UserCommands
 {
+    private static readonly Argument<string[]> Names = EachName.Argument("users");
     private static readonly Argument<string> User = new("user") { Description = "The user's name." };
 
     public static CommandGroup All() =>
@@ -18,7 +19,7 @@ internal static class UserCommands
             [
                 (new Command("list", "List the users who are stored in the cluster."), ListAsync),
                 (new Command("set", "Create a user or change a password, which is read as a line from standard input.") { User }, SetAsync),
-                (new Command("delete", "Delete a user.") { User }, DeleteAsync),
+                (new Command("delete", "Delete users.") { Names }, EachName.Run(Names, DeleteAsync)),
             ]
         );
 
@@ -57,10 +58,9 @@ internal static class UserCommands
         return ExitCodes.Done;
     }
 
-    private static async Task<int> DeleteAsync(Invocation call)
+    private static async Task DeleteAsync(Invocation call, string name)
     {
-        await call.SendAsync(AccessApi.RemoveUser(call.Value(User)));
-        call.Print(new JsonObject { ["deleted"] = call.Value(User) }, $"Deleted user {call.Value(User)}.");
-        return ExitCodes.Done;
+        await call.SendAsync(AccessApi.RemoveUser(name));
+        call.Print(new JsonObject { ["deleted"] = name }, $"Deleted user {name}.");
     }
 }

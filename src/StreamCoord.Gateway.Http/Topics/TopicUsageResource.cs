@@ -43,7 +43,12 @@ internal sealed class TopicUsageResource(
             owners.Length > 0 || TopicName.IsInternal(name),
             // The producers in a mirrored topic's records are those of the source.
             [.. owners, .. WritersOf(view, name), .. owners.Length > 0 ? [] : await FindProducersAsync(context, view, topic)],
-            [.. ReadersOf(view, name), .. HiddenReadersOf(context, view.Snapshot, name), .. UnknownReadersOf(view.Snapshot)],
+            [
+                .. ReadersOf(view, name),
+                .. HiddenReadersOf(context, view.Snapshot, name),
+                .. LoneReadersOf(context, view.Snapshot, topic),
+                .. UnknownReadersOf(view.Snapshot),
+            ],
             [.. SubjectsOf(name).Where(context.MayRead)],
             figures?.Logs.Sum(log => log!.End - log.Start) is var records && records == 0 ? await CountRecordsAsync(topic) : records,
             figures?.SizeBytes,
@@ -147,6 +152,17 @@ internal sealed class TopicUsageResource(
             .Union(snapshot.Queues.Where(queue => queue.Value.DepthByTopic.ContainsKey(topic)).Select(queue => queue.Key))
             .Count(group => !context.AllowsGroup(AclOperation.Describe, group));
         return count == 0 ? [] : [new(null, $"{Counted.Of(count, "group")} that your permissions hide")];
+    }
+
+    // Clients with the same user, address and id cannot be told apart, so one of them in a group hides the others.
+    private static IEnumerable<TopicUser> LoneReadersOf(HttpContext context, ClusterSnapshot snapshot, TopicDescription topic)
+    {
+        string[] clients = [.. ClientsOf(topic.TopicId).Except(ClientsOf(RecentReaders.InGroups)).Order(StringComparer.Ordinal)];
+        return context.AllowsCluster(AclOperation.Describe) ? clients.Select(client => new TopicUser(null, $"{client}, without a group"))
+            : clients is [] ? []
+            : [new(null, $"at least {Counted.Of(clients.Length, "client")} without a group")];
+
+        IEnumerable<string> ClientsOf(TopicId id) => snapshot.Nodes.Values.SelectMany(node => node.Readers?.GetValueOrDefault(id) ?? []);
     }
 
     // As a reader, this is shown wherever the tool or the console asks before it deletes records.

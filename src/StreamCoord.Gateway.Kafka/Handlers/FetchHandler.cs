@@ -17,7 +17,8 @@ internal sealed class FetchHandler(
     FetchReader fetching,
     FetchSessions sessions,
     LeaderHints hints,
-    KafkaGatewayOptions options
+    KafkaGatewayOptions options,
+    ReaderNotes? notes = null
 ) : IApiHandler
 {
     private const short FirstVersionWithTopicIds = 13;
@@ -85,6 +86,7 @@ internal sealed class FetchHandler(
                 return Answer(new FetchResponse { SessionId = plan.Session?.Id ?? FetchSessions.None }, context, [room]);
             }
             context.Client.CountOut(round.SizeBytes);
+            notes?.NoteFetch(round, context);
             (int sessionId, IReadOnlyList<(FetchTarget Target, PartitionAnswer Answer)> reported) = Report(plan, round, context.Version);
             for (int i = 0; i < reported.Count; i++)
             {

@@ -1,5 +1,6 @@
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
+using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
@@ -7,8 +8,12 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>Commits a group's offsets. They are durable when the response reports success.</summary>
-internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup topicIds, PartitionLookup partitions)
-    : ApiHandler<OffsetCommitRequest, OffsetCommitResponse>
+internal sealed class OffsetCommitHandler(
+    IGrainFactory grains,
+    TopicIdLookup topicIds,
+    PartitionLookup partitions,
+    ReaderNotes? notes = null
+) : ApiHandler<OffsetCommitRequest, OffsetCommitResponse>
 {
     private const short FirstVersionWithMemberEpochs = 9;
     private const short FirstVersionWithTopicIds = 10;
@@ -16,6 +21,7 @@ internal sealed class OffsetCommitHandler(IGrainFactory grains, TopicIdLookup to
     /// <inheritdoc/>
     protected override async Task<OffsetCommitResponse> HandleAsync(OffsetCommitRequest request, KafkaRequestContext context)
     {
+        notes?.NoteGroupUse(context);
         bool isById = context.Version >= FirstVersionWithTopicIds;
         IReadOnlyDictionary<Guid, string> names = isById
             ? await topicIds.FindNamesAsync(request.Topics.Select(topic => topic.TopicId))

@@ -1,5 +1,6 @@
 using StreamCoord.Gateway.Kafka.Clients;
 using StreamCoord.Gateway.Kafka.Dispatch;
+using StreamCoord.Gateway.Kafka.Fetching;
 using StreamCoord.Groups;
 using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Security;
@@ -7,7 +8,8 @@ using StreamCoord.Security;
 namespace StreamCoord.Gateway.Kafka.Handlers;
 
 /// <summary>Returns the committed offsets of one group, or of several from version 8.</summary>
-internal sealed class OffsetFetchHandler(IGrainFactory grains, TopicIdLookup topicIds) : ApiHandler<OffsetFetchRequest, OffsetFetchResponse>
+internal sealed class OffsetFetchHandler(IGrainFactory grains, TopicIdLookup topicIds, ReaderNotes? notes = null)
+    : ApiHandler<OffsetFetchRequest, OffsetFetchResponse>
 {
     private const short FirstVersionWithGroups = 8;
     private const short FirstVersionWithError = 2;
@@ -17,6 +19,7 @@ internal sealed class OffsetFetchHandler(IGrainFactory grains, TopicIdLookup top
     /// <inheritdoc/>
     protected override async Task<OffsetFetchResponse> HandleAsync(OffsetFetchRequest request, KafkaRequestContext context)
     {
+        notes?.NoteGroupUse(context);
         if (context.Version >= FirstVersionWithGroups)
         {
             var terms = new Terms(context.Access, request.RequireStable);

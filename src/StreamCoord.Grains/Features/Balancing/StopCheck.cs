@@ -40,10 +40,10 @@ internal sealed class StopCheck(
         try
         {
             List<(LeadershipRow Row, int, int)> partitions = [];
-            // A journal that has lost its only other replica must not stop a rolling restart.
+            // A journal that has lost its only other replica must not stop a rolling restart. Nor must a deleted topic.
             foreach (
                 IGrouping<TopicId, LeadershipRow> topic in (await table.ReadAllAsync())
-                    .Where(row => !internalTopics.IsJournal(row.TopicId))
+                    .Where(row => !internalTopics.IsJournal(row.TopicId) && !rows.Bindings.IsHidden(row.TopicId))
                     .GroupBy(row => row.TopicId)
             )
             {

@@ -16,7 +16,7 @@ internal sealed class FiguresFeature : IFeature
         services.AddSingleton(setup.OptionsOf<FigureOptions>());
         services.AddSingleton(SampleStore.Topic);
         services.AddSingleton<NodeRates>();
-        services.AddSingleton<RecentWriters>();
+        services.AddSingleton<RecentWriters>().AddSingleton<RecentReaders>();
         services.AddSingleton<UserTraffic>();
         services.AddSingleton<UsageMetrics>();
         services.AddTransient<LedLogs>();

@@ -30,6 +30,7 @@ internal sealed class NodeFiguresGrain(
     TopicImages topics,
     AuthorizationOptions authorization,
     RecentWriters writers,
+    RecentReaders readers,
     TimeProvider time,
     ISiloSecurity? security = null
 ) : Grain, INodeFiguresGrain
@@ -68,6 +69,7 @@ internal sealed class NodeFiguresGrain(
                 Reported = problems.ListOwn(),
                 LacksTransactions = transactionTerms.Contains(null),
                 Writers = writers.ByTopic(),
+                Readers = readers.ByTopic(),
                 Security = security?.Describe(),
                 SharedOptions = OptionProblems.Describe(authorization),
                 Tasks =

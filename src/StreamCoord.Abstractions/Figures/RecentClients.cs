@@ -2,10 +2,22 @@ using System.Collections.Concurrent;
 
 namespace StreamCoord.Figures;
 
-/// <summary>The clients whose records this silo has appended to each topic in the last hour. Thread-safe.</summary>
-internal sealed class RecentWriters(TimeProvider time)
+/// <summary>The clients whose records this silo has appended.</summary>
+internal sealed class RecentWriters(TimeProvider time) : RecentClients(time);
+
+/// <summary>
+/// The Kafka clients that have fetched from this silo. A fetch does not name a group, so the clients that have read or committed a group's
+/// offsets are listed too, under <see cref="InGroups"/>.
+/// </summary>
+internal sealed class RecentReaders(TimeProvider time) : RecentClients(time)
 {
-    // Each survey of the cluster carries them all. Further writers, and those with longer names, stay unnamed.
+    public static TopicId InGroups => default;
+}
+
+/// <summary>The clients that have used each topic on this silo in the last hour. Thread-safe.</summary>
+internal abstract class RecentClients(TimeProvider time)
+{
+    // Each survey of the cluster carries them all. Further clients, and those with longer names, stay unnamed.
     private const int CountMax = 500;
     private const int NameLengthMax = 300;
 
@@ -16,7 +28,7 @@ internal sealed class RecentWriters(TimeProvider time)
     // The dictionary's own count takes all its locks.
     private int _count;
 
-    /// <summary>Whether to note this client's next write. Once a minute is enough.</summary>
+    /// <summary>Whether to note this client's next request. Once a minute is enough.</summary>
     public bool IsDue(TopicId topic, string client) =>
         _seenAt.TryGetValue((topic, client), out long at)
             ? time.GetElapsedTime(at).TotalMinutes > 1
