@@ -21,6 +21,9 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     /// <summary>The cookie that <c>POST /v1/login</c> sets.</summary>
     public const string LoginCookie = "streamcoord_login";
 
+    /// <summary>The header with which a request depends on what its caller has seen.</summary>
+    public const string ConditionHeader = "StreamCoord-If";
+
     // No timeout: streams and imports can run indefinitely. Callers cancel them.
     private readonly HttpClient _http = new(handler) { BaseAddress = address, Timeout = Timeout.InfiniteTimeSpan };
     private V3Api? _cluster;

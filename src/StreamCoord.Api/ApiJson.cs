@@ -30,6 +30,8 @@ namespace StreamCoord.Api;
 [JsonSerializable(typeof(TableProposal))]
 [JsonSerializable(typeof(TableRowSample))]
 [JsonSerializable(typeof(TableVerification))]
+[JsonSerializable(typeof(ZNodeSubtree))]
+[JsonSerializable(typeof(ZNodeAccess))]
 [JsonSerializable(typeof(UndoList))]
 [JsonSerializable(typeof(UndoPlan))]
 [JsonSerializable(typeof(TierSummary))]

@@ -79,11 +79,10 @@ public sealed class SchemaSubject(ApiClient api, string name, CancellationToken 
     }
 
     /// <summary>Deletes a version, or all. Only what is soft-deleted can be deleted permanently.</summary>
-    public Task DeleteAsync(int? version, bool isPermanent) =>
-        api.SendAsync(
-            version is { } number ? Registry.RemoveVersion(name, number, isPermanent) : Registry.RemoveSubject(name, isPermanent),
-            stop
-        );
+    public Task DeleteAsync(int? version, bool isPermanent) => api.SendAsync(Remove(version, isPermanent), stop);
+
+    internal ApiRoute Remove(int? version, bool isPermanent) =>
+        version is { } number ? Registry.RemoveVersion(name, number, isPermanent) : Registry.RemoveSubject(name, isPermanent);
 
     private static HttpContent BodyOf(string type, string text, IReadOnlyList<SchemaLink> references) =>
         ApiClient.Json(

@@ -53,7 +53,7 @@ public static class HttpGateway
         services.AddSingleton<ErrorMiddleware>();
         services.AddSingleton<HttpAuthentication>();
         services.AddSingleton<LoginTickets>();
-        services.AddSingleton<LiveResource>();
+        services.AddSingleton<InnerRequests>().AddSingleton<LiveResource>().AddSingleton<Conditions>();
         services.AddSingleton<RequestSource>();
         services.TryAddSingleton<ClientQuotas>();
         services.AddSingleton<HttpQuotas>();
@@ -112,8 +112,8 @@ public static class HttpGateway
             );
         }
         app.UseRequestDecompression();
-        LiveResource live = app.Services.GetRequiredService<LiveResource>();
-        app.Use(next => live.Pipeline = context => errors.InvokeAsync(context, async admitted =>
+        InnerRequests inner = app.Services.GetRequiredService<InnerRequests>();
+        app.Use(next => inner.Pipeline = context => errors.InvokeAsync(context, async admitted =>
                 {
                     ContentEncodings.RequirePlain(admitted);
                     sources.Admit(admitted);
@@ -124,6 +124,8 @@ public static class HttpGateway
                     }
                     await quotas.ServeAsync(admitted, next);
                 }));
+        Conditions conditions = app.Services.GetRequiredService<Conditions>();
+        app.Use(next => context => conditions.ServeAsync(context, next));
         BodyMemory bodies = app.Services.GetRequiredService<BodyMemory>();
         app.Use(next => context => bodies.ServeAsync(context, next));
         app.Use(next =>

@@ -36,7 +36,7 @@ public sealed class AdministrationTests(SampleCluster sample)
 
         await tab.GoAsync("znodes?name=/branch");
         await tab.OpenDialogAsync("Delete znode");
-        await tab.ShowsAsync("It also deletes 1 child");
+        await tab.ShowsAsync("the znode and the 1 below it");
         await tab.TypeAsync(("to confirm", "/branch"));
         await tab.SubmitAsync("Delete znode");
         await tab.ShowsAsync("The root stays.");

@@ -185,10 +185,14 @@ public sealed class PageTests(SampleCluster sample)
         await tab.ClickAsync("Create child", "a b?#");
         await tab.ShowsAsync("Znodes / a b?#");
         await tab.OpenDialogAsync("Edit data");
+        await Expect(tab.Field("Data")).ToHaveValueAsync("one");
         await sample.Session.SetAsync("/a b?#", "other client", cancellationToken: Stop);
-        await tab.ShowsAsync("other client");
+        await tab.TypeAsync(("Data", "mine"));
         await tab.ClickAsync("Edit data");
-        await tab.ShowsAsync("BadVersion");
+        await tab.ShowsAsync("'version' was 0, and is now 1.");
+        await Expect(tab.Page.Locator("dialog del, dialog ins")).ToHaveTextAsync(["other client", "mine"]);
+        await Expect(tab.Field("Data")).ToHaveValueAsync("mine");
+        await tab.AuditAsync();
 
         await tab.ClickAsync("Cancel");
         await tab.OpenDialogAsync("Delete znode");
@@ -224,7 +228,7 @@ public sealed class PageTests(SampleCluster sample)
 
         await tab.ClickAsync("Is it safe to stop?");
 
-        await tab.ShowsAsync("Yes. ");
+        await tab.ShowsAsync("Broker 1 is as safe to stop as it can be.");
     }
 
     [Fact]

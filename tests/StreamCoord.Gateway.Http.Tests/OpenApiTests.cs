@@ -19,7 +19,7 @@ public sealed class OpenApiTests
         ];
 
         Assert.StartsWith("3.1.", answer.Json.GetProperty("openapi").GetString(), StringComparison.Ordinal);
-        Assert.Equal(275, operations.Count);
+        Assert.Equal(279, operations.Count);
         Assert.Contains("get /v1/topics/{topic}/records:stream", operations.Select(o => o.Path));
         Assert.Contains("post /v3/clusters/{cluster}/topics/{topic}/records:batch", operations.Select(o => o.Path));
         Assert.Contains("get /consumers/{group}/instances/{instance}/records", operations.Select(o => o.Path));

@@ -8,8 +8,14 @@ namespace StreamCoord.Shares;
 /// </summary>
 internal interface IQueueOperations
 {
-    /// <summary>Runs or purges the unfinished jobs with these ids, or all if <paramref name="ids"/> is null.</summary>
-    Task<JobReport> ChangeJobsAsync(string groupId, SharePartitionId[] partitions, JobAction action, IReadOnlyList<string>? ids);
+    /// <summary>Runs or purges the unfinished jobs with these ids, or else all below <paramref name="ends"/>, or else all.</summary>
+    Task<JobReport> ChangeJobsAsync(
+        string groupId,
+        SharePartitionId[] partitions,
+        JobAction action,
+        IReadOnlyList<string>? ids,
+        IReadOnlyDictionary<SharePartitionId, long>? ends
+    );
 
     /// <summary>Finds where the dead letters of a queue or a consumer group are. Returns null if there is no such group.</summary>
     Task<LetterSource?> FindLettersAsync(string groupId);
@@ -37,8 +43,13 @@ internal sealed record LetterSource(string GroupId, string TopicName, SharedTopi
     public string? Problem => IsQueue && Topic is null ? $"The dead letter topic '{TopicName}' of queue '{GroupId}' does not exist." : null;
 }
 
-/// <summary>A group's letters: those with these ids, those with this text in their reason, or else all.</summary>
-internal sealed record LetterSelection(LetterSource Source, IReadOnlyList<string>? Ids = null, string? Reason = null)
+/// <summary>A group's letters: those with these ids, those with this text in their reason, or else all. Ends limit the last two.</summary>
+internal sealed record LetterSelection(
+    LetterSource Source,
+    IReadOnlyList<string>? Ids = null,
+    string? Reason = null,
+    IReadOnlyDictionary<SharePartitionId, long>? Ends = null
+)
 {
     public string GroupId => Source.GroupId;
 }

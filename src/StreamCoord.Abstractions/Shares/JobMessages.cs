@@ -84,7 +84,12 @@ public sealed record JobChange(
     [property: Id(0)] JobAction Action,
     [property: Id(1)] long[]? Offsets,
     [property: Id(2)] string? MemberId = null
-);
+)
+{
+    /// <summary>Limits an action without offsets to the records below this one.</summary>
+    [Id(3)]
+    internal long? End { get; init; }
+}
 
 /// <summary>The number of changed records, and why the others were left as they are.</summary>
 [GenerateSerializer, Immutable, Alias("StreamCoord.JobChangeReply")]

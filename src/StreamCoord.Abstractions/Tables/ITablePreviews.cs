@@ -10,7 +10,7 @@ internal interface ITablePreviews
     Task<ProposedTable?> ProposeAsync(string topic, string? mode, CancellationToken stop);
 
     /// <summary>Returns some of the newest rows or bad records; null if there is no table.</summary>
-    Task<PrintedRows?> ReadRowsAsync(string topic, bool isErrors, CancellationToken stop);
+    Task<PrintedRows?> ReadRowsAsync(string topic, bool isErrors, int skipped, CancellationToken stop);
 }
 
 /// <summary>The columns that a sample of records would add to a table, or give a new one.</summary>
@@ -46,4 +46,8 @@ internal sealed record ProposedTable(string Mode, string Subject, IReadOnlyList<
 }
 
 /// <summary>Rows as text, with long values shortened.</summary>
-internal sealed record PrintedRows(IReadOnlyList<string> Columns, IReadOnlyList<IReadOnlyList<string?>> Rows);
+internal sealed record PrintedRows(IReadOnlyList<string> Columns, IReadOnlyList<IReadOnlyList<string?>> Rows, bool HasOlder = false)
+{
+    public const int PageRows = 10;
+    public const int SkippedMax = 990;
+}

@@ -11,6 +11,9 @@ internal interface ITreeInspector
     /// <summary>Returns a znode's Stat, or null if it does not exist or the caller may not read it.</summary>
     ZNodeStat? FindStat(ZNodeCaller caller, string path);
 
+    /// <summary>Returns what the caller could do with a znode after setting its ACL.</summary>
+    ZNodePermissions FindPermissions(ZNodeCaller caller, string path, IReadOnlyList<AclEntry> acl);
+
     /// <summary>Returns paths below a znode that contain a text, ignoring case, and that the caller may see. Unordered.</summary>
     Task<IReadOnlyList<string>> SearchAsync(
         ZNodeCaller caller,

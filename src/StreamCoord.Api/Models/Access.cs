@@ -16,6 +16,9 @@ public sealed record Identity(
     /// <summary>Whether people can sign in at an OpenID provider.</summary>
     public bool HasProvider { get; init; }
 
+    /// <summary>True while the silo cannot reach the leader of the znodes, so that it can change no metadata.</summary>
+    public bool IsOutage { get; init; }
+
     /// <summary>Whether people can sign in with a Kerberos ticket.</summary>
     public bool HasKerberos { get; init; }
 
@@ -41,7 +44,11 @@ public sealed record Credentials(string User, string Password);
 public sealed record Quota(string? User, string? ClientId, string? Ip, IReadOnlyDictionary<string, double?> Limits);
 
 /// <summary>The users that are stored in the cluster.</summary>
-public sealed record StoredUsers(IReadOnlyList<StoredUser> Users);
+public sealed record StoredUsers(IReadOnlyList<StoredUser> Users)
+{
+    /// <summary>The users that the silo's options define. A stored password has no effect for them.</summary>
+    public IReadOnlyList<string>? Configured { get; init; }
+}
 
 /// <summary>A user and the SASL mechanisms for which it has credentials.</summary>
 public sealed record StoredUser(string Name, IReadOnlyList<string> Mechanisms)

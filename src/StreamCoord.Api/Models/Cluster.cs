@@ -84,7 +84,18 @@ public sealed record QuorumMemberSummary(int BrokerId, string Address, bool IsVo
 /// <summary>Whether a broker can be stopped now.</summary>
 /// <param name="Obstacles">What would stop working, but need not: wait until it is empty.</param>
 /// <param name="Warnings">What stops working whenever this broker is down, because it has too few replicas or voters.</param>
-public sealed record StopSafety(int BrokerId, bool IsSafe, IReadOnlyList<string> Obstacles, IReadOnlyList<string> Warnings);
+public sealed record StopSafety(int BrokerId, bool IsSafe, IReadOnlyList<string> Obstacles, IReadOnlyList<string> Warnings)
+{
+    /// <summary>Returns the verdict and its reasons, for people.</summary>
+    public IReadOnlyList<string> Describe() =>
+        [
+            !IsSafe ? $"Broker {BrokerId} is not safe to stop yet."
+            : Warnings.Count > 0 ? $"Broker {BrokerId} is as safe to stop as it can be. Waiting does not change this:"
+            : $"Broker {BrokerId} is safe to stop.",
+            .. Obstacles,
+            .. Warnings,
+        ];
+}
 
 /// <summary>What a bug report needs from one silo.</summary>
 /// <param name="Platform">The runtime and the operating system.</param>

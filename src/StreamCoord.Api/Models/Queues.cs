@@ -1,3 +1,5 @@
+using System.Text.Json.Serialization;
+
 namespace StreamCoord.Api.Models;
 
 /// <summary>The records of a share group in a partition, or in all of its partitions.</summary>
@@ -101,10 +103,20 @@ public sealed record QueuedJob(string Id, string State, int Deliveries, RecordPr
 public sealed record QueuedJobs(IReadOnlyList<QueuedJob> Jobs, string? Next);
 
 /// <summary>The jobs or dead letters to change: those with these ids, the letters with this text in their reason, or all.</summary>
-public sealed record JobSelection(IReadOnlyList<string>? Ids = null, string? Reason = null, bool All = false);
+public sealed record JobSelection(IReadOnlyList<string>? Ids = null, string? Reason = null, bool All = false)
+{
+    /// <summary>The cutoff of an earlier count. What has arrived since is left alone.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cutoff { get; init; }
+}
 
-/// <summary>A number of dead letters.</summary>
-public sealed record JobCount(long Count);
+/// <summary>A number of jobs or dead letters.</summary>
+public sealed record JobCount(long Count)
+{
+    /// <summary>Stands for the offsets at which the count ended. See <see cref="JobSelection.Cutoff"/>.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingNull)]
+    public string? Cutoff { get; init; }
+}
 
 /// <summary>The jobs that were changed, those that were left as they are, and the reasons for the first hundred of those.</summary>
 public sealed record JobOutcome(long Changed, long Refused, IReadOnlyList<string> Problems);

@@ -22,6 +22,10 @@ public sealed record BytesPreview(long SizeBytes, bool IsCut, string? Text, byte
 /// <param name="Problem">Why it is not shown with its schema or in the requested format.</param>
 public sealed record ReadablePreview(string Format, string Text, bool IsCut, SchemaUse? Schema, string? Problem)
 {
+    /// <summary>True if the bytes have Protobuf fields that their schema does not declare. The text lacks them.</summary>
+    [JsonIgnore(Condition = JsonIgnoreCondition.WhenWritingDefault)]
+    public bool OmitsFields { get; init; }
+
     /// <summary>The formats in which keys and values can be read and written.</summary>
     public static IReadOnlyList<string> Formats { get; } = ["text", "json", "hex", "int32", "int64", "uuid", "schema"];
 }

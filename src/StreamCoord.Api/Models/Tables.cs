@@ -38,7 +38,11 @@ public sealed record TableDetail(TableSummary Table, IReadOnlyList<TableColumn> 
 public sealed record TableRestField(string Field, string Reason, long Rows);
 
 /// <summary>Some of a table's newest rows as text, with long values shortened.</summary>
-public sealed record TableRowSample(IReadOnlyList<string> Columns, IReadOnlyList<IReadOnlyList<string?>> Rows);
+public sealed record TableRowSample(IReadOnlyList<string> Columns, IReadOnlyList<IReadOnlyList<string?>> Rows)
+{
+    /// <summary>The offset of the next page; null after the last.</summary>
+    public int? Next { get; init; }
+}
 
 /// <summary>What a sample of a topic's records needs as a table.</summary>
 /// <param name="Mode">append or upsert.</param>

@@ -69,6 +69,9 @@ public sealed record TopicUsage(
     string Policy
 )
 {
+    /// <summary>Tells it from an earlier or a later topic of its name.</summary>
+    public string? TopicId { get; init; }
+
     /// <summary>The rows and bad records in its table, which outlast its records. 0 without a table; null if unknown.</summary>
     public long? TableRows { get; init; }
 

@@ -10,6 +10,13 @@ public sealed record ZNodeSummary(string Path, int DataLength, int Children, int
 /// <param name="Acl">Entries of the form scheme:id:permissions.</param>
 public sealed record ZNodeDetail(ZNodeSummary Summary, BytesPreview? Data, Stat Stat, IReadOnlyList<string> Acl);
 
+/// <summary>A znode and all below it.</summary>
+/// <param name="LastZxid">The last transaction that created or deleted one of them, or set its data.</param>
+public sealed record ZNodeSubtree(string Path, int Znodes, long DataBytes, string LastZxid);
+
+/// <summary>What a caller may do with a znode, as letters of cdrwa.</summary>
+public sealed record ZNodeAccess(string Permissions);
+
 /// <summary>The retained versions of a znode.</summary>
 /// <param name="Versions">The newest first. Ends with the version that was current at the requested time, if it is retained.</param>
 /// <param name="IsComplete">False if compaction or a limit has left out versions in the requested period.</param>

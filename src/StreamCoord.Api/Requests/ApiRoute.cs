@@ -12,7 +12,18 @@ internal record ApiRoute
 
     public string Url { get; }
 
-    public HttpRequestMessage ToRequest(HttpContent? body = null) => new(Method, Url) { Content = body };
+    /// <summary>The value of the header <see cref="ApiClient.ConditionHeader"/>, or null.</summary>
+    public string? Condition { get; init; }
+
+    public HttpRequestMessage ToRequest(HttpContent? body = null)
+    {
+        var request = new HttpRequestMessage(Method, Url) { Content = body };
+        if (Condition is not null)
+        {
+            request.Headers.Add(ApiClient.ConditionHeader, Condition);
+        }
+        return request;
+    }
 }
 
 /// <summary>A route that responds with a model of <see cref="ApiJson"/>.</summary>

@@ -5,10 +5,21 @@ namespace StreamCoord.Api;
 /// <summary>Sends the request of a route.</summary>
 internal static class RouteCalls
 {
+    /// <summary>Makes a change depend on what a person has seen. A null stands for something that was not shown.</summary>
+    public static TRoute If<TRoute>(this TRoute route, params Seen?[] seen)
+        where TRoute : ApiRoute =>
+        new JsonObject(seen.OfType<Seen>().Select(each => KeyValuePair.Create(each.Source.Url, (JsonNode?)each.Members.DeepClone())))
+            is { Count: > 0 } all
+            ? route with
+            {
+                Condition = all.ToJsonString(),
+            }
+            : route;
+
     public static Task<T> SendAsync<T>(this ApiClient api, ApiRoute<T> route, CancellationToken stop) => api.SendAsync(route, null, stop);
 
     public static Task<T> SendAsync<T>(this ApiClient api, ApiRoute<T> route, HttpContent? body, CancellationToken stop) =>
-        api.SendAsync<T>(route.Method, route.Url, body, stop);
+        api.SendAsync<T>(route.ToRequest(body), stop);
 
     public static Task<JsonNode> SendAsync(this ApiClient api, ApiRoute route, CancellationToken stop) => api.SendAsync(route, null, stop);
 

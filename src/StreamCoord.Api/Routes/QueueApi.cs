@@ -42,6 +42,9 @@ internal static class QueueApi
     public static ApiRoute<QueuedJobs> Jobs(string group, JobWindow window, string? state = null) =>
         new(Get, $"/v1/queues/{group}/jobs", [.. window.Parameters, ("state", state)]);
 
+    public static ApiRoute<JobCount> CountJobs(string group, string? state = null) =>
+        new(Get, $"/v1/queues/{group}/jobs/count", ("state", state));
+
     public static ApiRoute<JobOutcome> RunJobs(string group) => new(Post, $"/v1/queues/{group}/jobs/run");
 
     public static ApiRoute<JobOutcome> PurgeJobs(string group) => new(Post, $"/v1/queues/{group}/jobs/purge");

@@ -17,6 +17,6 @@ internal static class TableApi
     public static ApiRoute<TableProposal> Propose(string topic, string? mode = null) =>
         new(Get, $"/v1/topics/{topic}/table/proposal", ("mode", mode));
 
-    public static ApiRoute<TableRowSample> Rows(string topic, string? @namespace = null) =>
-        new(Get, $"/v1/topics/{topic}/table/rows", ("namespace", @namespace));
+    public static ApiRoute<TableRowSample> Rows(string topic, string? @namespace = null, int? offset = null) =>
+        new(Get, $"/v1/topics/{topic}/table/rows", ("namespace", @namespace), ("offset", offset));
 }

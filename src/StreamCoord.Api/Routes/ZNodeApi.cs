@@ -37,7 +37,14 @@ internal static class ZNodeApi
     public static ApiRoute<ZNodeDetail> Describe(string path, int? dataBytes = null) =>
         new(Get, "/v1/tree/znode", ("path", path), ("data_bytes", dataBytes));
 
-    public static ApiRoute Data(string path) => new(Get, "/v1/tree/data", ("path", path));
+    public static ApiRoute Data(string path, string? zxid = null) => new(Get, "/v1/tree/data", ("path", path), ("zxid", zxid));
+
+    public static ApiRoute<ZNodeSubtree> Subtree(string path) => new(Get, "/v1/tree/subtree", ("path", path));
+
+    public static ApiRoute RemoveSubtree(string path) => new(Delete, "/v1/tree/subtree", ("path", path));
+
+    public static ApiRoute<ZNodeAccess> Permissions(string path, string acl) =>
+        new(Get, "/v1/tree/permissions", ("path", path), ("acl", acl));
 
     public static PagedRoute<ZNodeSummary> Children(string path) => new(Get, "/v1/tree/children", ("path", path));
 

@@ -133,7 +133,7 @@ internal static class JobCommands
 
     private static Task<int> RunAsync(Invocation call) =>
         (IdsOf(call) is []) == call.Value(Every)
-            ? ChangeAsync(call, QueueApi.RunJobs, count => $"Ended the delay of {Counted.Of(count, "job")}.")
+            ? ChangeAsync(call, SelectionOf(call), QueueApi.RunJobs, count => $"Ended the delay of {Counted.Of(count, "job")}.")
             : throw new CliException(ExitCodes.Usage, "Give either the ids of the jobs or --all.");
 
     private static async Task<int> CancelAsync(Invocation call)
@@ -143,7 +143,7 @@ internal static class JobCommands
             throw new CliException(ExitCodes.Usage, "Give the ids of the jobs. 'streamcoord queues purge' removes all.");
         }
         await LossConfirmation.RequireAsync(call, $"This removes {Counted.Of(IdsOf(call).Length, "job")} for good.");
-        return await ChangeAsync(call, QueueApi.PurgeJobs, count => $"Cancelled {Counted.Of(count, "job")}.");
+        return await ChangeAsync(call, SelectionOf(call), QueueApi.PurgeJobs, count => $"Cancelled {Counted.Of(count, "job")}.");
     }
 
     private static async Task<int> PurgeAsync(Invocation call, bool isDead)
@@ -153,61 +153,64 @@ internal static class JobCommands
             throw new CliException(ExitCodes.Usage, "Only dead letters have a reason. Add --dead.");
         }
         string noun = isDead ? "dead letter" : "job";
-        return await ConfirmAsync(call, isDead, isFinal: true, count => $"This removes {Counted.Of(count, noun)} for good.")
-            ? await ChangeAsync(call, isDead ? QueueApi.PurgeLetters : QueueApi.PurgeJobs, count => $"Purged {Counted.Of(count, noun)}.")
+        return
+            await ConfirmAsync(call, isDead, isFinal: true, count => $"This removes {Counted.Of(count, noun)} for good.") is { } confirmed
+            ? await ChangeAsync(call, confirmed, isDead ? QueueApi.PurgeLetters : QueueApi.PurgeJobs, count =>
+                $"Purged {Counted.Of(count, noun)}."
+            )
             : ExitCodes.Done;
     }
 
     private static async Task<int> RedriveAsync(Invocation call)
     {
-        if (!await ConfirmAsync(call, isDead: true, isFinal: false, count => $"This puts {Counted.Of(count, "dead letter")} back."))
+        if (
+            await ConfirmAsync(call, isDead: true, isFinal: false, count => $"This puts {Counted.Of(count, "dead letter")} back.")
+            is not { } confirmed
+        )
         {
             return ExitCodes.Done;
         }
-        RedriveResult result = await SendAsync(call, QueueApi.Redrive(call.Value(Group)));
+        RedriveResult result = await call.SendAsync(QueueApi.Redrive(call.Value(Group)), ApiClient.Json(confirmed));
         call.Print(result, result.Describe());
         return Report(call, result.Missing, result.Problems ?? []);
     }
 
-    // Returns false for a dry run.
-    private static async Task<bool> ConfirmAsync(Invocation call, bool isDead, bool isFinal, Func<long, string> warning)
+    // Returns what was confirmed, without the jobs that arrive while a person thinks. Null for a dry run.
+    private static async Task<JobSelection?> ConfirmAsync(Invocation call, bool isDead, bool isFinal, Func<long, string> warning)
     {
+        JobSelection selection = SelectionOf(call);
         if (!call.Value(DryRun) && (call.Value(LossConfirmation.Yes) || !(isFinal || LossConfirmation.WouldAsk(call))))
         {
-            return true;
+            return selection;
         }
-        long count = SelectionOf(call).Ids?.Count ?? await CountAsync(call, isDead);
+        string group = call.Value(Group);
+        JobCount found = selection.Ids is { } ids
+            ? new(ids.Count)
+            : await call.SendAsync(isDead ? QueueApi.CountLetters(group, selection.Reason) : QueueApi.CountJobs(group));
         if (call.Value(DryRun))
         {
-            call.Print(new JobCount(count), warning(count));
-            return false;
+            call.Print(new JobCount(found.Count), warning(found.Count));
+            return null;
         }
-        // A purge also removes what arrives after the count, so it needs consent even if that is 0.
+        // A purge also removes a job that a worker releases after the count, so it needs consent even if that is 0.
         await (
-            isFinal ? LossConfirmation.RequireAsync(call, warning(count))
-            : count > 0 ? LossConfirmation.AskAsync(call, warning(count))
+            isFinal ? LossConfirmation.RequireAsync(call, warning(found.Count))
+            : found.Count > 0 ? LossConfirmation.AskAsync(call, warning(found.Count))
             : Task.CompletedTask
         );
-        return true;
+        return selection with { Cutoff = found.Cutoff };
     }
 
-    private static async Task<long> CountAsync(Invocation call, bool isDead) =>
-        isDead
-            ? (await call.SendAsync(QueueApi.CountLetters(call.Value(Group), call.Value(Reason)))).Count
-            : (await call.SendAsync(QueueApi.Describe(call.Value(Group)))).Queue.Figures?.CountPurgeable()
-                ?? throw new CliException(ExitCodes.Refused, "The jobs cannot be counted, because a partition is unavailable. Try again.");
-
-    private static async Task<int> ChangeAsync(Invocation call, Func<string, ApiRoute<JobOutcome>> route, Func<long, string> done)
+    private static async Task<int> ChangeAsync(
+        Invocation call,
+        JobSelection selection,
+        Func<string, ApiRoute<JobOutcome>> route,
+        Func<long, string> done
+    )
     {
-        JobOutcome outcome = await SendAsync(call, route(call.Value(Group)));
+        JobOutcome outcome = await call.SendAsync(route(call.Value(Group)), ApiClient.Json(selection));
         call.Print(outcome, done(outcome.Changed));
         return Report(call, outcome.Refused, outcome.Problems);
-    }
-
-    private static async Task<T> SendAsync<T>(Invocation call, ApiRoute<T> route)
-    {
-        using var body = ApiClient.Json(SelectionOf(call));
-        return await call.SendAsync(route, body);
     }
 
     private static int Report(Invocation call, long refused, IReadOnlyList<string> problems)

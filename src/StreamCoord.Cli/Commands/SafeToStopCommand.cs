@@ -30,11 +30,7 @@ internal static class SafeToStopCommand
             }
             await Task.Delay(PollInterval, TimeProvider.System, call.Stop);
         }
-        string verdict =
-            !safety.IsSafe ? $"Broker {broker} is not safe to stop yet."
-            : safety.Warnings.Count > 0 ? $"Broker {broker} is as safe to stop as it can be. Waiting does not change this:"
-            : $"Broker {broker} is safe to stop.";
-        call.Print(safety, [verdict, .. safety.Obstacles, .. safety.Warnings]);
+        call.Print(safety, safety.Describe());
         return safety.IsSafe ? ExitCodes.Done : ExitCodes.Refused;
     }
 }

@@ -27,7 +27,7 @@ internal static class TableCommands
                 TableCreateCommand.Create(),
                 (new Command("list", "List the tables with their rows, files, lag and bad records."), ListAsync),
                 (new Command("describe", "Show a table's state, columns and gaps.") { Topic }, DescribeAsync),
-                (new Command("rows", "Show up to ten of a table's newest rows.") { Topic, Errors }, ShowRowsAsync),
+                (new Command("rows", "Show a table's ten newest rows.") { Topic, Errors }, ShowRowsAsync),
                 (
                     new Command("attach", "Print the lines with which PyIceberg, Trino and other engines read a table.") { Topic },
                     AttachAsync
@@ -150,12 +150,13 @@ internal static class TableCommands
 
     private static async Task<int> DeleteAsync(Invocation call)
     {
+        TopicUsage? usage = await TopicListCommands.FindUsageAsync(call, call.Value(Topic));
         TableSummary table = (await call.SendAsync(TableApi.Describe(call.Value(Topic)))).Table;
         await LossConfirmation.RequireAsync(
             call,
             $"This deletes {Counted.Of(table.Rows, "row")}. Those whose records the topic no longer has are lost."
         );
-        await call.SendAsync(TableApi.Remove(call.Value(Topic)));
+        await call.SendAsync(TableApi.Remove(call.Value(Topic)).If(Seen.Topic(usage)));
         call.Print(
             table,
             $"Deleted the table of '{table.Topic}'.{(table.Mode == "off" ? "" : " It is being built again from the topic.")}"

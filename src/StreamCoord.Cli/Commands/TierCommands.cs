@@ -185,7 +185,7 @@ internal static class TierCommands
             call,
             $"This deletes {Describe(found)}. After a rollback or a loss of znodes, they hold the newer records."
         );
-        found = await call.SendAsync(TierApi.RemoveUnexplained());
+        found = await call.SendAsync(TierApi.RemoveUnexplained().If(Seen.Unexplained(found)));
         call.Print(found, $"Deleting {Describe(found)}, once no existing backup keeps them.");
         return ExitCodes.Done;
 

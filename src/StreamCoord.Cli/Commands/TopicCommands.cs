@@ -141,16 +141,21 @@ internal static class TopicCommands
         {
             throw CliException.Usage("Nothing to change: give --partitions, --config or --delete-config.");
         }
-        await (call.Value(Partitions) is null ? Task.CompletedTask : ConfirmGrowthAsync(call, topic));
+        // The answers to the questions below hold only for this topic.
+        TopicUsage? usage =
+            call.Value(Partitions) is not null || LossConfirmation.WouldAsk(call)
+                ? await TopicListCommands.FindUsageAsync(call, topic)
+                : null;
+        await (call.Value(Partitions) is null ? Task.CompletedTask : ConfirmGrowthAsync(call, topic, usage));
         if (changes.Length > 0)
         {
             var body = new AlterConfigsBody(changes);
             await LossConfirmation.RequireAsync(call, TopicApi.PreviewConfigs(topic), body);
-            await call.SendAsync(v3 => v3.AlterTopicConfigs(topic), ApiClient.Json(body));
+            await call.SendAsync(v3 => v3.AlterTopicConfigs(topic).If(Seen.Topic(usage)), ApiClient.Json(body));
         }
         if (call.Value(Partitions) is { } partitions)
         {
-            await call.SendAsync(v3 => v3.GrowTopic(topic), ApiClient.Json(new PartitionCountBody(partitions)));
+            await call.SendAsync(v3 => v3.GrowTopic(topic).If(Seen.Topic(usage)), ApiClient.Json(new PartitionCountBody(partitions)));
         }
         call.Print(await TopicListCommands.DescribeAsync(call, topic), $"Altered topic {topic}.");
         await ExplainProtectionAsync(call, topic, changes);
@@ -179,10 +184,10 @@ internal static class TopicCommands
         }
     }
 
-    private static async Task ConfirmGrowthAsync(Invocation call, string topic)
+    private static async Task ConfirmGrowthAsync(Invocation call, string topic, TopicUsage? usage)
     {
         string? warning =
-            await TopicListCommands.FindUsageAsync(call, topic) is { } usage ? usage.GrowthWarning
+            usage is not null ? usage.GrowthWarning
             : await ExistsAsync(call, topic) ? "With more partitions, most keys move to another one. The topic's usage is unknown."
             : null;
         await (warning is null ? Task.CompletedTask : LossConfirmation.RequireAsync(call, warning));
@@ -194,9 +199,10 @@ internal static class TopicCommands
         {
             return;
         }
-        await (call.Value(LossConfirmation.Yes) ? Task.CompletedTask : ConfirmDeletionAsync(call, topic));
+        TopicUsage? usage = call.Value(LossConfirmation.Yes) ? null : await TopicListCommands.FindUsageAsync(call, topic);
+        await (call.Value(LossConfirmation.Yes) ? Task.CompletedTask : ConfirmDeletionAsync(call, topic, usage));
         string[]? earlier = await ListUndoIdsAsync(call, topic);
-        await call.SendAsync(v3 => v3.RemoveTopic(topic));
+        await call.SendAsync(v3 => v3.RemoveTopic(topic).If(Seen.TopicToDelete(usage)));
         call.Print(new JsonObject { ["deleted"] = topic }, $"Deleted topic {topic}.");
         if (earlier is not null && await ListUndoIdsAsync(call, topic) is { } ids)
         {
@@ -222,9 +228,9 @@ internal static class TopicCommands
     }
 
     // Not every client is known, so records are reason enough to ask.
-    private static async Task ConfirmDeletionAsync(Invocation call, string topic) =>
+    private static async Task ConfirmDeletionAsync(Invocation call, string topic, TopicUsage? found) =>
         await (
-            await TopicListCommands.FindUsageAsync(call, topic) switch
+            found switch
             {
                 null => await ExistsAsync(call, topic)
                     ? LossConfirmation.RequireAsync(call, "This may permanently delete all records. The topic's usage is unknown.")
@@ -251,13 +257,14 @@ internal static class TopicCommands
             throw CliException.Usage("--before needs --partition for an offset, because offsets are per partition.");
         }
         string? time = isOffset ? null : call.TimeOf(before);
+        TopicUsage? usage = await TopicListCommands.FindUsageAsync(call, topic);
         // Found before the question, so that records that arrive while a person thinks are not deleted.
         List<(int Partition, long End)> ends = [];
         foreach (int partition in call.Value(Partition) is { } one ? [one] : await ListPartitionsAsync(call, topic))
         {
             ends.Add((partition, time is null ? offset : await FindOffsetAsync(call, topic, partition, time)));
         }
-        IReadOnlyList<TopicUser> readers = (await TopicListCommands.FindUsageAsync(call, topic))?.Readers ?? [];
+        IReadOnlyList<TopicUser> readers = usage?.Readers ?? [];
         if (readers.Count > 0 || !call.Value(LossConfirmation.Yes))
         {
             await LossConfirmation.RequireAsync(
@@ -275,7 +282,7 @@ internal static class TopicCommands
         List<PartitionStart> starts = [];
         foreach ((int partition, long end) in ends)
         {
-            starts.Add(await call.SendAsync(RecordApi.Trim(topic, partition, before: end)));
+            starts.Add(await call.SendAsync(RecordApi.Trim(topic, partition, before: end).If(Seen.Topic(usage))));
         }
         call.Print(starts, () =>
             starts.ForEach(start => call.Out.WriteLine($"{topic}-{start.Partition} begins at offset {start.LogStartOffset}."))

@@ -77,7 +77,8 @@ internal static class UndoCommand
     private static async Task<int> UndoAsync(Invocation call, string id)
     {
         string? since = call.Value(Since) is { } time ? call.TimeOf(time) : null;
-        UndoPlan plan = await call.SendAsync(UndoApi.Plan(id, call.Value(As), since));
+        ApiRoute<UndoPlan> preview = UndoApi.Plan(id, call.Value(As), since);
+        UndoPlan plan = await call.SendAsync(preview);
         string[] lines = [.. plan.Effects.Append(plan.Overwrites).OfType<string>().Select(ForeignText.OneLine)];
         if (call.Value(DryRun))
         {
@@ -90,7 +91,9 @@ internal static class UndoCommand
         {
             throw new CliException(ExitCodes.Refused, "Nothing was changed. To replace the newer offsets, add --overwrite.");
         }
-        UndoPlan done = await call.SendAsync(UndoApi.Run(id, plan.Name, overwrites, since));
+        UndoPlan done = await call.SendAsync(
+            UndoApi.Run(id, plan.Name, overwrites, since).If(LossConfirmation.WouldAsk(call) ? Seen.Undo(preview, plan) : null)
+        );
         call.Print(done, ForeignText.OneLine($"Restored {done.Change.Subject.Kind} {done.Name}."));
         return ExitCodes.Done;
     }

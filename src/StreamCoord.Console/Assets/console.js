@@ -21,8 +21,9 @@ if (location.search === '?signed-out') {
 }
 
 window.startConsole = name => {
+  const interrupted = sessionStorage.interrupted ?? '';
   const zone = Intl.DateTimeFormat().resolvedOptions().timeZone;
-  Blazor.rootComponents.add(app, name, { zone, offsetMinutes: -new Date().getTimezoneOffset() });
+  Blazor.rootComponents.add(app, name, { zone, offsetMinutes: -new Date().getTimezoneOffset(), interrupted });
 };
 
 const webSockets = 1;
@@ -59,7 +60,27 @@ new MutationObserver(changes => {
   document.title = `${app.querySelector('h1')?.textContent ?? ''} · StreamCoord`;
 }).observe(app, { childList: true, subtree: true, attributeFilter: ['data-rounds'] });
 
-setInterval(() => app.querySelector('.age')?.setAttribute('data-age', Math.ceil((performance.now() - updatedAt) / 1000)), 1000);
+const staleSeconds = 10;
+setInterval(() => {
+  const seconds = Math.ceil((performance.now() - updatedAt) / 1000);
+  app.querySelector('.age')?.setAttribute('data-age', seconds);
+  app.querySelector('.age')?.toggleAttribute('data-stale', seconds > staleSeconds);
+}, 1000);
+
+// The second click of a double click would repeat the action, or hit whatever has appeared under the pointer.
+
+window.addEventListener('click', event => {
+  if (event.detail > 1 && event.target.closest('button')) {
+    event.preventDefault();
+    event.stopPropagation();
+  }
+}, true);
+
+// A reload never sends an action again. But it loses the answer to one that is running, and the person must learn that.
+
+window.addEventListener('pagehide', () => {
+  sessionStorage.interrupted = app.querySelector('[data-running]')?.dataset.running ?? '';
+});
 
 // Buttons with data-action.
 

@@ -26,7 +26,7 @@ public abstract class ConsoleComponent : ComponentBase
 
     /// <summary>Whether to offer a change. The API decides whether to accept it.</summary>
     internal bool May(string? operation = null) =>
-        Me is { IsReadOnly: false } && !Visit.IsReadOnly && (operation is null || Me.Operations.Contains(operation));
+        Me is { IsReadOnly: false, IsOutage: false } && !Visit.IsReadOnly && (operation is null || Me.Operations.Contains(operation));
 
     internal string Time(long timestamp) => Format.Time(timestamp, Url.Zone);
 

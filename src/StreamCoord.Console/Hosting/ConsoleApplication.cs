@@ -71,6 +71,7 @@ internal sealed class ConsoleApplication(ConsoleOptions options, IServiceProvide
             .AddSingleton(options)
             .AddSingleton<BrowserMessageOrder>()
             .AddScoped<Visit>()
+            .AddScoped<Notices>()
             .AddScoped<LiveFeed>()
             .AddLogging()
             .AddMetrics();

@@ -23,11 +23,22 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
     private CancellationTokenSource? _running;
     private bool _isDisposed;
 
+    // The open dialogs. A person confirms what the page shows, so nothing changes behind a dialog, except once after a refusal.
+    private int _holds;
+
+    // Set while all parts are updated once, although the page stands still.
+    private TaskCompletionSource? _refreshed;
+
     /// <summary>Raised after each round of updates, and when the state changes.</summary>
     public event Action? Changed;
 
     /// <summary>While paused, new parts are loaded once and no part is updated.</summary>
     public bool IsPaused { get; private set; }
+
+    /// <summary>Whether a dialog is open.</summary>
+    public bool IsHeld => _holds > 0;
+
+    private bool IsStill => IsPaused || IsHeld;
 
     /// <summary>Why the stream is broken; null while it works.</summary>
     public string? Problem { get; private set; }
@@ -57,8 +68,39 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
         Changed?.Invoke();
     }
 
+    /// <summary>Stops the updates as a pause does, until <see cref="Release"/>.</summary>
+    public void Hold()
+    {
+        _holds++;
+        EndRefresh();
+        Restart();
+        Changed?.Invoke();
+    }
+
+    /// <summary>Ends a hold. The page is updated once even during a pause, to show what the dialog has done.</summary>
+    public void Release()
+    {
+        _holds--;
+        _ = RefreshAsync();
+        Changed?.Invoke();
+    }
+
+    /// <summary>Updates all parts once, even during a pause or a hold.</summary>
+    public Task RefreshAsync()
+    {
+        _refreshed ??= new(TaskCreationOptions.RunContinuationsAsynchronously);
+        Restart();
+        return _refreshed.Task;
+    }
+
+    private void EndRefresh()
+    {
+        _refreshed?.SetResult();
+        _refreshed = null;
+    }
+
     /// <summary>Starts a round now.</summary>
-    public void Restart()
+    private void Restart()
     {
         _running?.Cancel();
         _running = _isDisposed ? null : new CancellationTokenSource();
@@ -78,7 +120,9 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
     {
         // Lets the other parts of this render register first.
         await Task.Yield();
-        while (!stop.IsCancellationRequested && _parts.FindAll(part => !IsPaused || part.IsWaiting) is [_, ..] parts)
+        while (
+            !stop.IsCancellationRequested && _parts.FindAll(part => !IsStill || _refreshed is not null || part.IsWaiting) is [_, ..] parts
+        )
         {
             try
             {
@@ -113,12 +157,13 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
                 parts.FindAll(part => part.Path == path).ForEach(part => Deliver(part, item));
                 continue;
             }
-            if (IsPaused)
+            (Problem, Rounds) = (null, !IsStill || _refreshed is not null ? Rounds + 1 : Rounds);
+            EndRefresh();
+            Changed?.Invoke();
+            if (IsStill)
             {
                 return;
             }
-            (Problem, Rounds) = (null, Rounds + 1);
-            Changed?.Invoke();
         }
         throw new IOException("The silo closed the connection.");
 

@@ -22,6 +22,18 @@ internal sealed class RecordDraft
 
     public int? Partition { get; set; }
 
+    /// <summary>Says what the original has and this record will lack, or null.</summary>
+    public string? Omission =>
+        (
+            _original?.Key?.Readable?.OmitsFields == true ? "key"
+            : _original?.Value?.Readable?.OmitsFields == true ? "value"
+            : null
+        )
+            is { } part
+            ? $"The original {part} has fields that its schema does not declare. They are not shown, and the new record will lack them. "
+                + "To keep them, use Send again on the record's page."
+            : null;
+
     /// <summary>Returns why a record cannot be corrected here, or null.</summary>
     public static string? FindObstacle(RecordPreview record) =>
         record.Headers.Count == PreviewedHeadersMax
@@ -48,6 +60,9 @@ internal sealed class RecordDraft
             : null;
     }
 
+    /// <summary>After a change of the key or the topic, the original's partition is no longer the one that its readers expect.</summary>
+    public void ForgetPartition() => Partition = Partition == _original?.Partition ? null : Partition;
+
     /// <summary>Returns a line for an import.</summary>
     /// <exception cref="FormatException">A header has no equals sign.</exception>
     public string ToJson() =>
@@ -57,7 +72,6 @@ internal sealed class RecordDraft
                 Key = Key.Content.Text.Length == 0 && _original?.Key?.SizeBytes != 0 ? null : Key.Content.Restored,
                 Value = IsTombstone ? null : Value.Content.Restored,
                 Headers = [.. Headers.Split('\n').Where(line => !string.IsNullOrWhiteSpace(line)).Select(HeaderOf)],
-                Partition = Partition,
             },
             ApiJson.Default.RecordToProduce
         );

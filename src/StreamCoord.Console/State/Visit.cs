@@ -14,6 +14,9 @@ internal sealed class Visit(ConsoleOptions options, AuthenticationStateProvider 
 
     public ApiClient Api => _api!;
 
+    /// <summary>Counts the submitted searches. One that is submitted again has the same URL, and must still get a new answer.</summary>
+    public int Submissions { get; set; }
+
     public bool IsReadOnly => options.IsReadOnly;
 
     /// <param name="enqueue">Queues work for the tab's renderer.</param>

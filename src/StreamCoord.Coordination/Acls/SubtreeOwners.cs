@@ -1,3 +1,4 @@
+using StreamCoord.Coordination.Tree;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Coordination.Acls;
@@ -39,6 +40,28 @@ public static class SubtreeOwners
                     (owner.Permissions & wanted) != 0
                     && guard.Admits(identities, owner.Id.AsSpan(Prefix.Length), TopOf(path), owner.Permissions & wanted)
                 );
+
+    /// <summary>Returns what a caller could do after replacing a znode's ACL. An invalid one is refused, so all stays.</summary>
+    public static ZNodePermissions FindPermissions(
+        ZNodeTree tree,
+        IReadOnlyList<AclEntry> wanted,
+        IReadOnlyList<AuthIdentity> identities,
+        string path
+    )
+    {
+        if (AclRules.Normalise(wanted, identities).Acl is not { } valid)
+        {
+            return ZNodePermissions.All;
+        }
+        IReadOnlyList<AclEntry> acl = Assign(
+            valid,
+            tree.Subtrees is null ? null : NameIn(tree.Find(path)?.Acl),
+            TopOf(path).Length == path.Length
+        );
+        return Enum.GetValues<ZNodePermissions>()
+            .Where(each => int.IsPow2((int)each) && tree.Subtrees.Allows(acl, each, identities, path))
+            .Aggregate(ZNodePermissions.None, (all, each) => all | each);
+    }
 
     /// <summary>Returns why <see cref="Allows"/> is false.</summary>
     internal static (ZNodeError Error, string Message) Explain(

@@ -23,7 +23,11 @@ internal sealed class DeadLettersResource(IGrainFactory grains, IQueueOperations
     public async Task<JobCount> CountAsync(HttpContext context)
     {
         LetterSelection letters = await SelectAsync(context, new(Reason: RequestParameters.Query(context, "reason")));
-        return new(await operations.CountLettersAsync(letters, context.RequestAborted));
+        IReadOnlyDictionary<SharePartitionId, long> ends = await JobCutoff.TakeAsync(grains, letters.Source.Partitions);
+        return new(await operations.CountLettersAsync(letters with { Ends = ends }, context.RequestAborted))
+        {
+            Cutoff = JobCutoff.Write(ends),
+        };
     }
 
     public async Task<JobOutcome> PurgeAsync(HttpContext context)
@@ -60,8 +64,11 @@ internal sealed class DeadLettersResource(IGrainFactory grains, IQueueOperations
 
     private static string ReaderOf(HttpContext context) => ShareIds.LetterReaderOf(RequestParameters.Group(context));
 
-    private async Task<LetterSelection> SelectAsync(HttpContext context, JobSelection selection) =>
-        new(await FindTopicAsync(context), selection.Ids, selection.Reason);
+    private async Task<LetterSelection> SelectAsync(HttpContext context, JobSelection selection)
+    {
+        LetterSource source = await FindTopicAsync(context);
+        return new(source, selection.Ids, selection.Reason, JobCutoff.Read(selection.Cutoff, source.Partitions));
+    }
 
     private async Task<LetterSource> FindTopicAsync(HttpContext context)
     {

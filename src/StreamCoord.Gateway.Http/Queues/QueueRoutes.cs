@@ -108,13 +108,21 @@ internal static class QueueRoutes
 
     private static void MapJobs(IEndpointRouteBuilder routes)
     {
-        ApiBody selection = ApiBody.Of<JobSelection>("ids, or all: true.");
+        ApiBody selection = ApiBody.Of<JobSelection>("ids, or all: true with an optional cutoff from a count.");
         routes.MapQuery(
             Queue + "/jobs",
             context => Jobs(context).ListAsync(context),
             Tag,
             "List unfinished jobs, without locking them",
             [Describes, new ApiParameter("state", ParameterKind.Text, "all (the default), ready, waiting or held."), .. JobPages.Parameters]
+        );
+        routes.MapQuery(
+            Queue + "/jobs/count",
+            context => Jobs(context).CountAsync(context),
+            Tag,
+            "Count the jobs that no worker holds",
+            Describes,
+            new ApiParameter("state", ParameterKind.Text, "unheld (the default) or waiting.")
         );
         routes.MapModel(
             "POST",

@@ -21,11 +21,31 @@ internal sealed class UnfinishedJobsResource(IGrainFactory grains, IQueueOperati
             .ListAsync(context, RequestParameters.Group(context), await FindPartitionsAsync(context), states, (job, _) => job);
     }
 
+    public async Task<JobCount> CountAsync(HttpContext context)
+    {
+        bool isWaiting = RequestParameters.Choice(context, "state", "unheld", "waiting") == "waiting";
+        // The ends come first, so that every job below them is counted.
+        string cutoff = JobCutoff.Write(await JobCutoff.TakeAsync(grains, await FindPartitionsAsync(context)));
+        QueueFigures figures = (await context.Create<QueueResource>().GetAsync(context)).Queue.Figures
+            ?? throw new RequestException(
+                GatewayErrors.Unavailable("The jobs cannot be counted, because a partition is unavailable. Try again.")
+            );
+        return new(isWaiting ? figures.Waiting + figures.Withheld : figures.CountPurgeable()) { Cutoff = cutoff };
+    }
+
     public async Task<JobOutcome> ChangeAsync(HttpContext context, JobAction action)
     {
         JobSelection selection = await JobBodies.ReadSelectionAsync(context, hasReasons: false);
         SharePartitionId[] partitions = await FindPartitionsAsync(context);
-        return JobBodies.OutcomeOf(await operations.ChangeJobsAsync(RequestParameters.Group(context), partitions, action, selection.Ids));
+        return JobBodies.OutcomeOf(
+            await operations.ChangeJobsAsync(
+                RequestParameters.Group(context),
+                partitions,
+                action,
+                selection.Ids,
+                JobCutoff.Read(selection.Cutoff, partitions)
+            )
+        );
     }
 
     private async Task<SharePartitionId[]> FindPartitionsAsync(HttpContext context)

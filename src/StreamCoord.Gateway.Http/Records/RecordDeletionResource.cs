@@ -17,6 +17,7 @@ internal sealed class RecordDeletionResource(IGrainFactory grains)
             RequestException.Throw(GatewayErrors.InvalidRequest("The parameter before is required: the first offset to keep."));
         }
         TopicDescription topic = await TopicLookup.DescribeAsync(grains, name);
+        ExpectedTopicId.Require(context, name, topic.TopicId);
         TopicLookup.RequirePartition(topic, partition);
         if (TopicConfigs.IsOnlyCompacted(context.Complete(topic).Configs))
         {

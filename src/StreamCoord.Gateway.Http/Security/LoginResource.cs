@@ -1,7 +1,9 @@
+using Microsoft.Extensions.DependencyInjection;
 using Microsoft.Extensions.Options;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Gateway.Http.Schemas;
+using StreamCoord.Problems;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http.Security;
@@ -129,6 +131,9 @@ internal sealed class LoginResource(
             )
             {
                 HasProvider = provider is not null,
+                IsOutage =
+                    context.RequestServices.GetService<IClusterProblems>()?.ListOwn().Any(each => each.Kind.Name == "tree-unavailable")
+                    == true,
                 Roles = [.. context.Features.Get<HttpCaller>()?.Requester.Roles.Select(role => role[Role.Prefix.Length..]) ?? []],
                 HasKerberos = users.Kerberos is not null,
             }

@@ -22,6 +22,9 @@ internal sealed class UserResource(ISecurityStore store, UserDirectory users)
                         IsHidden = users.IsConfigured(user.Key),
                     }),
             ])
+            {
+                Configured = [.. users.Configured.Order(StringComparer.Ordinal)],
+            }
         );
 
     public async Task PutAsync(HttpContext context)

@@ -15,11 +15,13 @@ internal static class TablePreviewResource
             RequestParameters.Topic(context),
             RequestParameters.Choice(context, "namespace", "default", "errors") == "errors"
         );
+        int skipped = RequestParameters.Number(context, "offset", 0, 0, PrintedRows.SkippedMax);
         await context.CallTablesAsync(tables => tables.LoadAsync(topic, isErrors, context.RequestAborted));
         PrintedRows found = await context.CallAsync(
-            (ITablePreviews tables) => tables.ReadRowsAsync(topic, isErrors, context.RequestAborted)
+            (ITablePreviews tables) => tables.ReadRowsAsync(topic, isErrors, skipped, context.RequestAborted)
         ) ?? throw TableCalls.NoTable(topic);
-        return new(found.Columns, found.Rows);
+        int next = skipped + PrintedRows.PageRows;
+        return new(found.Columns, found.Rows) { Next = found.HasOlder && next <= PrintedRows.SkippedMax ? next : null };
     }
 
     public static async Task<TableProposal> ProposeAsync(HttpContext context)

@@ -95,8 +95,9 @@ internal static class TableRoutes
             $"{table}/rows",
             TablePreviewResource.GetRowsAsync,
             Tag,
-            "Get up to ten of a table's newest rows as text",
+            "Get ten of a table's rows as text, the newest first",
             new TopicNeeds(AclOperation.Read),
+            new ApiParameter("offset", ParameterKind.Number, "The rows to skip: 0 to 990."),
             new ApiParameter("namespace", ParameterKind.Text, "default, or errors for the bad records.")
         );
     }

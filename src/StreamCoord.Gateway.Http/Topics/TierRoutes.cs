@@ -69,6 +69,7 @@ internal static class TierRoutes
             ListUnexplainedAsync,
             Tag,
             "List the objects that the cluster does not account for",
+            new Comparable(),
             new ClusterNeeds(AclOperation.Alter)
         );
         routes.MapModel(

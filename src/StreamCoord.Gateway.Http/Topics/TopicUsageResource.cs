@@ -56,6 +56,7 @@ internal sealed class TopicUsageResource(
             context.AllowsTopic(AclOperation.DescribeConfigs, name) ? PolicyOf(described.EffectiveConfigs ?? topic.Configs) : "Unknown."
         )
         {
+            TopicId = $"{topic.TopicId}",
             TableRows = tableRows,
             UndoMs = undo is null ? 0 : await undo.FindMsAsync(topic.TopicId, topic.Configs),
             GrowthWarning = MovedKeys.Warn(

@@ -20,11 +20,10 @@ internal static class AclText
     ];
 
     /// <summary>One entry as text.</summary>
-    public static string Format(AclEntry entry)
-    {
-        string permissions = string.Concat(Letters.Where((_, i) => entry.Permissions.HasFlag(OfLetters[i])));
-        return $"{entry.Scheme}:{entry.Id}:{permissions}";
-    }
+    public static string Format(AclEntry entry) => $"{entry.Scheme}:{entry.Id}:{LettersOf(entry.Permissions)}";
+
+    public static string LettersOf(ZNodePermissions permissions) =>
+        string.Concat(Letters.Where((_, i) => permissions.HasFlag(OfLetters[i])));
 
     /// <summary>Reads one entry.</summary>
     /// <exception cref="RequestException">The entry is malformed.</exception>

@@ -112,7 +112,11 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
     public async Task<ZNodeReply> SendAsync(HttpContext context, ZNodeCaller caller, ZNodeOperation operation)
     {
         ZNodeCaller user = WithUser(context, caller, operation);
-        ZNodeReply reply = await AskAsync(user, operation);
+        ZNodeReply reply = await (
+            HeldState.Of(context) is [_, ..] held
+                ? HeldZNodes.SendAsync(held, operation, each => AskAsync(user, each))
+                : AskAsync(user, operation)
+        );
         await RequireLoginAsync(context, user, operation, reply);
         Note(context, reply);
         return reply;
@@ -210,6 +214,11 @@ internal sealed class ZNodeRequests(ICoordination coordination, ZNodeOptions opt
                     .Of(reply.Error, reply.Message)
                     .With(problem => problem with { Results = [.. results.Select(result => result.Error.ToString())] })
             );
+        }
+        if (reply is { Error: ZNodeError.ConnectionLoss, Message: { } cause } && HttpMethods.IsGet(context.Request.Method))
+        {
+            // The usual advice is about a change that may have happened.
+            throw new RequestException(ZNodeErrors.Of(reply.Error, cause) with { Detail = cause });
         }
         ZNodeErrors.ThrowIfFailed(reply);
     }

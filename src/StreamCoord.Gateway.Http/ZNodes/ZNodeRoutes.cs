@@ -363,6 +363,31 @@ internal static class ZNodeRoutes
     private static void MapHistory(IEndpointRouteBuilder routes)
     {
         routes.MapQuery(
+            "/v1/tree/subtree",
+            context => context.Create<SubtreeResource>().GetAsync(context),
+            Browser,
+            "Count a subtree's znodes, up to 50,000, and get its last zxid",
+            Path
+        );
+        routes.Map(
+            "DELETE",
+            "/v1/tree/subtree",
+            context => context.Create<SubtreeResource>().DeleteAsync(context),
+            Browser,
+            "Delete a subtree of up to 50,000 znodes in one transaction",
+            new CallerNeeded(),
+            Path,
+            Committed
+        );
+        routes.MapQuery(
+            "/v1/tree/permissions",
+            context => context.WithEvents<TreeResource>().GetPermissionsAsync(context),
+            Browser,
+            "Get the permissions that an ACL would give you on a znode",
+            Path,
+            new ApiParameter("acl", ParameterKind.Texts, "Entries of the form scheme:id:permissions, separated by commas.")
+        );
+        routes.MapQuery(
             "/v1/tree/history",
             context => context.WithEvents<HistoryResource>().ListAsync(context),
             Browser,

@@ -54,8 +54,11 @@ public static class ShareHandling
         return null;
     }
 
-    /// <summary>Ends all delays, or purges all records below an offset, including unread ones. Returns how many it has changed.</summary>
-    public static long ChangeAll(this SharePartition partition, JobAction action, long end, long nowMs)
+    /// <summary>
+    /// Ends all delays, or purges all records, including the unread ones below <paramref name="end"/>. It spares those from
+    /// <paramref name="cutoff"/> on. Returns how many it has changed.
+    /// </summary>
+    public static long ChangeAll(this SharePartition partition, JobAction action, long end, long nowMs, long? cutoff = null)
     {
         var change = new JobChange(action, null);
         long[] offsets = action switch
@@ -65,7 +68,7 @@ public static class ShareHandling
             _ => [],
         };
         long unread = action == JobAction.Purge ? partition.PurgeUnread(end) : 0;
-        return unread + offsets.Count(offset => partition.Change(offset, change, nowMs) is null);
+        return unread + offsets.Count(offset => offset < (cutoff ?? long.MaxValue) && partition.Change(offset, change, nowMs) is null);
     }
 
     /// <summary>Purges the offsets below one that the group has not read, and counts each as a job. Returns their number.</summary>

@@ -56,6 +56,13 @@ public abstract class ParsedSchema
 
     internal virtual void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style) => Decode(payload, json);
 
+    /// <summary>Decodes, and returns false if the JSON lacks fields of the payload because the schema does not declare them.</summary>
+    internal virtual bool DecodeWhole(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style)
+    {
+        Decode(payload, json, style);
+        return true;
+    }
+
     /// <summary>Decodes for a search of these top-level members. The others may be left out.</summary>
     internal virtual void DecodeMembers(ReadOnlySpan<byte> payload, Utf8JsonWriter json, string[] members) =>
         Decode(payload, json, JsonStyle.Searched);

@@ -58,6 +58,9 @@ public sealed class UserDirectory(IReadOnlyDictionary<string, string> configured
     /// <summary>Whether a user still exists. For callers that have already authenticated as that user.</summary>
     public bool Has(string user) => _configured.ContainsKey(user) || store.Current.Users.ContainsKey(user);
 
+    /// <summary>The users whose passwords are in the silo's options.</summary>
+    public IEnumerable<string> Configured => _configured.Keys;
+
     /// <summary>Whether a user's password is in the silo's options, where it cannot be deleted.</summary>
     public bool IsConfigured(string user) => _configured.ContainsKey(user);
 

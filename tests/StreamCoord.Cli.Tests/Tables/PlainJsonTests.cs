@@ -1,5 +1,7 @@
 using System.Globalization;
 using System.Net;
+using StreamCoord.Api;
+using StreamCoord.Api.Models;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Client;
 using StreamCoord.TestSupport;
@@ -30,6 +32,37 @@ public sealed class PlainJsonTests
         await site.RunAsync("produce clicks", """{"from":"search"}""");
         Assert.Contains(" search", await site.RunAsync("tables rows clicks"));
         await Poll.ForAsync(() => site.TryAsync("problems"), list => list.Out.Contains("do not fit their columns"));
+    }
+
+    [Fact]
+    public async Task TheRows_ArePagedByTheirTime_AcrossPartitionsAndFiles()
+    {
+        await using Site site = await TableSite.StartAsync();
+        await site.RunAsync("topics create timed --partitions 3 -c streamcoord.table=append -c retention.ms=-1");
+        using var api = new ApiClient(site.Server.HttpAddress, new SocketsHttpHandler());
+        long nowMs = TimeProvider.System.GetUtcNow().ToUnixTimeMilliseconds();
+        // Reading the rows commits a file for each chunk.
+        foreach (int[] chunk in Enumerable.Range(0, 25).Select(i => i * 7 % 25).Chunk(9))
+        {
+            await site.RunAsync(
+                "produce timed --json",
+                string.Join('\n', chunk.Select(age => $$"""{"partition":{{age % 3}},"timestamp":{{nowMs - age}},"value":"age-{{age}}"}"""))
+            );
+            await site.RunAsync("tables rows timed");
+        }
+
+        List<string?> values = [];
+        for (int? offset = 0; offset is not null; )
+        {
+            TableRowSample page = await api.GetAsync<TableRowSample>(
+                $"/v1/topics/timed/table/rows?offset={offset}",
+                TestContext.Current.CancellationToken
+            );
+            values.AddRange(page.Rows.Select(row => row.Single(cell => cell?.StartsWith("age-", StringComparison.Ordinal) == true)));
+            offset = page.Next;
+        }
+
+        Assert.Equal(Enumerable.Range(0, 25).Select(age => $"age-{age}"), values);
     }
 
     [Fact]

@@ -2,6 +2,7 @@ using System.Text.Json;
 using Confluent.Kafka;
 using Microsoft.Playwright;
 using StreamCoord.Api;
+using StreamCoord.Cli.Tests;
 using StreamCoord.Client;
 using StreamCoord.Client.Recipes;
 using StreamCoord.Server;
@@ -67,6 +68,21 @@ public sealed class SampleCluster : IAsyncLifetime
         await AddPaymentsAsync("payments", "AVRO", Payment);
         string next = Payment[..^2] + """,{"name":"currency","type":"string","default":"EUR"}]}""";
         await new SchemaSubject(Api, "payments-value").RegisterAsync("AVRO", next, []);
+    }
+
+    /// <summary>Runs the tool's commands, separated by semicolons, and returns the last output. Input follows a '&lt;'.</summary>
+    public async Task<string> RunAsync(string commands)
+    {
+        string output = "";
+        foreach (string[] command in commands.Split("; ", StringSplitOptions.RemoveEmptyEntries).Select(each => each.Split(" < ")))
+        {
+            output = (
+                await Tool.RunAsync([.. command[0].Split(' '), "--url", $"{Server.HttpAddress}"], command.ElementAtOrDefault(1) ?? "")
+            )
+                .Done()
+                .Out;
+        }
+        return output;
     }
 
     /// <summary>Creates a topic with a schema, and with the payments of orders 100 to 119 under 64-bit keys.</summary>

@@ -69,6 +69,13 @@ internal sealed class Tab : IAsyncDisposable
         await Expect(Page.Locator("dialog[open]")).ToHaveTextAsync(Array.Empty<string>());
     }
 
+    /// <summary>Submits the open dialog with a double click, and waits until it has closed.</summary>
+    public async Task SubmitTwiceAsync(string name)
+    {
+        await Control(name).DblClickAsync();
+        await Expect(Page.Locator("dialog[open]")).ToHaveCountAsync(0);
+    }
+
     /// <summary>Fills in and submits an action's dialog, and waits until the page shows the result.</summary>
     public async Task RunAsync(string action, string result, params (string Label, string Text)[] fields)
     {

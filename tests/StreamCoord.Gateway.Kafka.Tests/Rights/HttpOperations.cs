@@ -257,6 +257,7 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         POST /v1/queues/{group}/jobs/run: Read Group
         POST /v1/queues/{group}/jobs/purge: Delete Group
         GET /v1/queues/{group}/dead: Describe Group
+        GET /v1/queues/{group}/jobs/count: Describe Group
         GET /v1/queues/{group}/dead/count: Describe Group
         POST /v1/queues/{group}/dead/purge: Delete Group
         POST /v1/queues/{group}/dead/redrive: Read Group
@@ -278,6 +279,9 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/tree/children: open
         GET /v1/tree/search: open
         GET /v1/tree/watchers: Describe Cluster
+        GET /v1/tree/subtree: open
+        DELETE /v1/tree/subtree: open
+        GET /v1/tree/permissions: open
         GET /v1/tree/history: open
         GET /v1/tree/data: open
         POST /v1/tree/restore?path=/config/topics/{topic}&version=0&zxid={zxid}: AlterConfigs Topic

@@ -2,22 +2,16 @@ using System.Buffers;
 using System.IO.Hashing;
 using System.Net.ServerSentEvents;
 using System.Runtime.CompilerServices;
-using Microsoft.AspNetCore.Http.Features;
-using Microsoft.AspNetCore.Routing;
-using Microsoft.AspNetCore.Routing.Template;
 using Microsoft.Extensions.Hosting;
 using StreamCoord.Security;
 
 namespace StreamCoord.Gateway.Http;
 
-/// <summary>
-/// <c>GET /v1/live</c>: repeats several GET requests and streams the responses that have changed. Each repetition passes through the
-/// gateway's middleware, so rights and quotas apply as they do to any request.
-/// </summary>
+/// <summary><c>GET /v1/live</c>: repeats several GET requests and streams the responses that have changed.</summary>
 internal sealed class LiveResource(
     StreamSlots slots,
     HttpAuthentication authentication,
-    EndpointDataSource routes,
+    InnerRequests inner,
     IHostApplicationLifetime lifetime,
     TimeProvider time
 )
@@ -25,9 +19,6 @@ internal sealed class LiveResource(
     private const int PartsMax = 32;
 
     private static readonly TimeSpan Interval = TimeSpan.FromSeconds(1);
-
-    /// <summary>The middleware after routing. Set once, when the pipeline is built.</summary>
-    public RequestDelegate? Pipeline { get; set; }
 
     public async Task GetAsync(HttpContext context)
     {
@@ -69,7 +60,7 @@ internal sealed class LiveResource(
             Task round = Task.Delay(Interval, time, stop);
             foreach (Part part in parts.Where(part => !running.ContainsKey(part.Index) && part.Pace.IsDue()))
             {
-                running[part.Index] = RunAsync(Repeat(context, part, stop), part);
+                running[part.Index] = RunAsync(context, part, stop);
             }
             while (running.Count > 0 && await Task.WhenAny([.. running.Values, round]) is Task<(int, bool, ReadOnlyMemory<byte>)> done)
             {
@@ -91,61 +82,24 @@ internal sealed class LiveResource(
         }
     }
 
-    private async Task<(int, bool, ReadOnlyMemory<byte>)> RunAsync(HttpContext request, Part part)
+    private async Task<(int, bool, ReadOnlyMemory<byte>)> RunAsync(HttpContext context, Part part, CancellationToken stop)
     {
         // Leaves the socket thread, and lets the other parts start.
         await Task.Yield();
-        MemoryStream body = part.Body;
-        body.SetLength(0);
-        request.Response.Body = body;
-        await Pipeline!(request);
-        await request.Response.CompleteAsync();
-        return (part.Index, request.Response.StatusCode == StatusCodes.Status200OK, body.GetBuffer().AsMemory(0, (int)body.Length));
+        int status = await inner.RunAsync(context, part.Request, part.Body, stop);
+        return (part.Index, status == StatusCodes.Status200OK, part.Body.GetBuffer().AsMemory(0, (int)part.Body.Length));
     }
 
-    private static DefaultHttpContext Repeat(HttpContext outer, Part part, CancellationToken stop)
-    {
-        var context = new DefaultHttpContext { RequestServices = outer.RequestServices, RequestAborted = stop };
-        context.Features.Set<IHttpRequestFeature>(
-            new HttpRequestFeature
-            {
-                Method = HttpMethods.Get,
-                Scheme = outer.Request.Scheme,
-                RawTarget = part.Target,
-                Path = part.Path.Value!,
-                QueryString = part.Query,
-                Headers = new HeaderDictionary(outer.Request.Headers.ToDictionary(StringComparer.OrdinalIgnoreCase)),
-            }
+    private Part Resolve(int index, string target) =>
+        new(
+            index,
+            inner.Find<LivePart>(target)
+                ?? throw new RequestException(
+                    GatewayErrors.InvalidRequest($"'{target}' is not a route that can be followed live. Request it directly.")
+                )
         );
-        context.Features.Set(outer.Features.Get<TokenUser>());
-        context.Connection.RemoteIpAddress = outer.Connection.RemoteIpAddress;
-        context.Request.RouteValues = part.Values;
-        context.SetEndpoint(part.Endpoint);
-        return context;
-    }
 
-    private Part Resolve(int index, string target)
-    {
-        string encoded = target.Split('?')[0];
-        PathString path = encoded.StartsWith('/') ? PathString.FromUriComponent(encoded) : PathString.Empty;
-        foreach (
-            RouteEndpoint endpoint in routes
-                .Endpoints.OfType<RouteEndpoint>()
-                .Where(route => route.Metadata.GetMetadata<LivePart>() is not null)
-        )
-        {
-            RouteValueDictionary values = [];
-            if (new TemplateMatcher(new RouteTemplate(endpoint.RoutePattern), []).TryMatch(path, values))
-            {
-                return new Part(index, target, path, target[encoded.Length..], endpoint, values);
-            }
-        }
-        throw new RequestException(
-            GatewayErrors.InvalidRequest($"'{target}' is not a route that can be followed live. Request it directly.")
-        );
-    }
-
-    private sealed record Part(int Index, string Target, PathString Path, string Query, Endpoint Endpoint, RouteValueDictionary Values)
+    private sealed record Part(int Index, InnerRequest Request)
     {
         // Reused in every round, because large arrays cause full garbage collections.
         public MemoryStream Body { get; } = new();

@@ -11,7 +11,7 @@ internal static class ImportErrors
             string.Create(
                 CultureInfo.InvariantCulture,
                 $"The line has at least {lineBytes} bytes; the limit, including record overhead, "
-                    + $"is {target.LineBytesMax} (the topic's max.message.bytes, "
+                    + $"is {Math.Min(target.LineBytesMax, target.BatchBytesMax)} (the topic's max.message.bytes, "
                     + $"or {HttpGatewayOptions.Section}:{nameof(HttpGatewayOptions.RequestBodyBytesMax)} if lower). "
                     + $"Split the line or raise the limit."
             )

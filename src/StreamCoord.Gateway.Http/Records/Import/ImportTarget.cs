@@ -43,6 +43,13 @@ internal sealed record ImportTarget(string Topic, int PartitionCount, int BatchB
         };
     }
 
+    /// <summary>An exported line has a record's bytes escaped, at up to six characters each, and again in a readable form.</summary>
+    public ImportTarget ForJson(HttpGatewayOptions options) =>
+        this with
+        {
+            LineBytesMax = Math.Min(8L * BatchBytesMax, options.RequestBodyBytesMax),
+        };
+
     /// <summary>Returns the refusal of a record that retention could delete at once, or null. A negative timestamp means none.</summary>
     public GatewayError? FindExpiry(long timestampMs, long nowMs) =>
         RetentionMs >= 0 && timestampMs >= 0 && nowMs - timestampMs > RetentionMs ? ImportErrors.Expired(timestampMs, this) : null;

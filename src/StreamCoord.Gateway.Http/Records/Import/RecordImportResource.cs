@@ -56,7 +56,12 @@ internal sealed class RecordImportResource(
         TopicDescription description = await TopicLookup.DescribeOrCreateAsync(grains, context, topic);
         int? partition = RequestParameters.OptionalPartition(context);
         TopicLookup.RequirePartition(description, partition ?? 0);
-        return ImportTarget.Of(context.Complete(description), options.Value) with { Encoders = encoders, Partition = partition };
+        ImportTarget target = ImportTarget.Of(context.Complete(description), options.Value) with
+        {
+            Encoders = encoders,
+            Partition = partition,
+        };
+        return format.Kind == ImportKind.Json ? target.ForJson(options.Value) : target;
     }
 
     private async Task ImportAsync(HttpContext context, string topic, PipeReader text, ImportFormat format)

@@ -22,6 +22,7 @@ internal sealed class PartReader(RecordDecoder decoder, string topic, bool isKey
     private Dictionary<SchemaId, FoundSchema>? _schemas;
     private Utf8JsonWriter? _json;
     private bool? _hasSubject;
+    private bool _omitsFields;
 
     /// <summary>If set, <see cref="Json"/> needs to have only these top-level members.</summary>
     public string[]? SearchedMembers { get; set; }
@@ -105,7 +106,7 @@ internal sealed class PartReader(RecordDecoder decoder, string topic, bool isKey
                     version.Type == SchemaType.Protobuf ? Message : null
                 )
                 : null;
-            return new(Format.Name(), text.Text!, text.IsCut, use, Problem);
+            return new(Format.Name(), text.Text!, text.IsCut, use, Problem) { OmitsFields = use is not null && _omitsFields };
         }
         bool isCut = Format == ByteFormat.Hex && data.Length > bytesMax;
         return new(Format.Name(), Format.Print(isCut ? data[..bytesMax] : data), isCut, null, Problem);
@@ -140,7 +141,7 @@ internal sealed class PartReader(RecordDecoder decoder, string topic, bool isKey
             _buffer.Clear();
             if (SearchedMembers is null)
             {
-                schema.Parsed!.Decode(payload, _json, style);
+                _omitsFields = !schema.Parsed!.DecodeWhole(payload, _json, style);
             }
             else
             {

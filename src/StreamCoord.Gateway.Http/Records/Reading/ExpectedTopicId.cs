@@ -11,7 +11,7 @@ internal static class ExpectedTopicId
     /// <summary>Refuses the request if it names another id.</summary>
     public static void Require(HttpContext context, string topic, TopicId? actual)
     {
-        if (RequestParameters.Query(context, Name) is not { } text)
+        if ((RequestParameters.Query(context, Name) ?? HeldState.Find(context, Name)) is not { } text)
         {
             return;
         }

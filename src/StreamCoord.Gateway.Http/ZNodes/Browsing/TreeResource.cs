@@ -27,6 +27,15 @@ internal sealed class TreeResource(ITreeInspector tree, ZNodeRequests requests)
         );
     }
 
+    public async Task<ZNodeAccess> GetPermissionsAsync(HttpContext context)
+    {
+        (ZNodeCaller caller, string path) = await requests.QueryAsync(context);
+        IReadOnlyList<AclEntry> acl = ZNodeParameters.Acl(context)
+            ?? throw new RequestException(ZNodeErrors.BadArguments("The access control list is missing: acl=scheme:id:permissions."));
+        await requests.SendAsync(context, caller, new GetAclOperation(path));
+        return new(AclText.LettersOf(tree.FindPermissions(caller, path, acl)));
+    }
+
     public async Task<Page<ZNodeSummary>> ListChildrenAsync(HttpContext context)
     {
         (ZNodeCaller caller, string path) = await requests.QueryAsync(context);

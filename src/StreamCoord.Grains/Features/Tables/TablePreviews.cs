@@ -36,7 +36,7 @@ internal sealed class TablePreviews(TableServices services, TopicStore store, Br
         }
     }
 
-    public async Task<PrintedRows?> ReadRowsAsync(string topic, bool isErrors, CancellationToken stop)
+    public async Task<PrintedRows?> ReadRowsAsync(string topic, bool isErrors, int skipped, CancellationToken stop)
     {
         if (await store.ReadAsync(topic) is not { IsBeingDeleted: false } stored)
         {
@@ -50,7 +50,10 @@ internal sealed class TablePreviews(TableServices services, TopicStore store, Br
         TableFolder folder = TableLibraries.FindObstacle() is { } obstacle
             ? throw new TableException(obstacle)
             : services.Stores.Open(state!.Owner, state.Id);
-        return await services.Previews.RunAsync(() => NewestRows.ReadAsync(folder, metadata, services.Threads.RunAsync, stop), stop);
+        return await services.Previews.RunAsync(
+            () => NewestRows.ReadAsync(folder, metadata, skipped, services.Threads.RunAsync, stop),
+            stop
+        );
     }
 
     private async Task<ProposedTable> DraftAsync(TableTopic topic, int count, TableState? state, RowRules rules, CancellationToken stop)

@@ -16,10 +16,17 @@ internal readonly ref struct ProtobufDecoder
     private readonly JsonStyle _style;
     private readonly long _outputEnd;
 
-    public ProtobufDecoder(ReadOnlySpan<byte> payload, SymbolTable symbols, Utf8JsonWriter json, int depthMax, JsonStyle style)
+    public ProtobufDecoder(
+        ReadOnlySpan<byte> payload,
+        SymbolTable symbols,
+        Utf8JsonWriter json,
+        int depthMax,
+        JsonStyle style,
+        List<byte>? unknown = null
+    )
     {
         _style = style;
-        _scanner = new MessageScanner(payload, symbols, depthMax);
+        _scanner = new MessageScanner(payload, symbols, depthMax) { Unknown = unknown };
         _symbols = symbols;
         _json = json;
 

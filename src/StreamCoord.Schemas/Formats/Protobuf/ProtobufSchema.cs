@@ -88,15 +88,22 @@ internal sealed class ProtobufSchema : ParsedSchema
 
     internal override void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style) => Decode(payload, json, style, null);
 
+    internal override bool DecodeWhole(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style)
+    {
+        List<byte> unknown = [];
+        Decode(payload, json, style, null, unknown);
+        return unknown.Count == 0;
+    }
+
     internal override void DecodeMembers(ReadOnlySpan<byte> payload, Utf8JsonWriter json, string[] members) =>
         Decode(payload, json, JsonStyle.Searched, members);
 
-    private void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style, string[]? members)
+    private void Decode(ReadOnlySpan<byte> payload, Utf8JsonWriter json, JsonStyle style, string[]? members, List<byte>? unknown = null)
     {
         var (message, start) = MessageIndexes.Read(_file, payload);
         try
         {
-            new ProtobufDecoder(payload, _symbols, json, _source.DepthMax, style)
+            new ProtobufDecoder(payload, _symbols, json, _source.DepthMax, style, unknown)
             {
                 Skipped = members is null ? 0 : ProtobufDecoder.AllBut(message, members),
             }.WriteMessage(message, [Slot.Root(start, payload.Length)], 1);

@@ -47,11 +47,11 @@ internal sealed class JobHandling(SharePartition core, ShareTerm term, RecordAdm
     public async Task<JobChangeReply> ChangeAsync(JobChange change)
     {
         Dictionary<long, string> refusals = [];
-        long end = ReadableEnd;
+        long end = Math.Min(ReadableEnd, change.End ?? long.MaxValue);
         if (change.Offsets is null)
         {
             long unread = change.Action == JobAction.Purge ? await PurgeUnreadAsync(end) : 0;
-            return new(ErrorCode.None, null, unread + core.ChangeAll(change.Action, end, time.Read().SteadyMs), refusals);
+            return new(ErrorCode.None, null, unread + core.ChangeAll(change.Action, end, time.Read().SteadyMs, change.End), refusals);
         }
         long[] offsets = [.. change.Offsets.Distinct().Order()];
         await AdmitAsync(offsets.LastOrDefault(offset => offset < end, -1));

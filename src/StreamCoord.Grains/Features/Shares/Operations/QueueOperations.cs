@@ -22,14 +22,19 @@ internal sealed class QueueOperations(
         string groupId,
         SharePartitionId[] partitions,
         JobAction action,
-        IReadOnlyList<string>? ids
+        IReadOnlyList<string>? ids,
+        IReadOnlyDictionary<SharePartitionId, long>? ends
     )
     {
         var tally = new JobTally();
         ILookup<SharePartitionId, long>? selected = ids is null ? null : tally.Resolve(ids, partitions);
         foreach (SharePartitionId partition in partitions.Where(each => selected?.Contains(each) != false))
         {
-            JobChangeReply reply = await jobs.ChangeAsync(groupId, partition, new(action, selected?[partition].ToArray()));
+            JobChangeReply reply = await jobs.ChangeAsync(
+                groupId,
+                partition,
+                new(action, selected?[partition].ToArray()) { End = ends?[partition] }
+            );
             tally.Changed += reply.Count;
             tally.Refuse(partition, reply);
             if (reply.Error != ErrorCode.None)

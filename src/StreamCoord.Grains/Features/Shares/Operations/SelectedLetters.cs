@@ -100,9 +100,10 @@ internal sealed class SelectedLetters(
             // A job that fails again at once must not go round forever.
             OffsetReply end = await grains.GetGrain<IPartitionGrain>(partition.Named.ToString()).FindOffset(OffsetTimestamps.Latest);
             OperationRefusedException.ThrowIfFailed(end.Error, end.Message);
-            for (long? from = 0; selected is null && from < end.Offset.Value; )
+            long last = Math.Min(end.Offset.Value, selection.Ends?[partition] ?? long.MaxValue);
+            for (long? from = 0; selected is null && from < last; )
             {
-                from = (await VisitSomeAsync(partition, new(DeadLetter.States, from.Value, ChunkLetters), end.Offset.Value)).Next;
+                from = (await VisitSomeAsync(partition, new(DeadLetter.States, from.Value, ChunkLetters), last)).Next;
             }
         }
 

@@ -1,3 +1,4 @@
+using StreamCoord.Coordination.Acls;
 using StreamCoord.Coordination.Tree;
 using StreamCoord.Events;
 using StreamCoord.Grains.Events;
@@ -33,6 +34,14 @@ internal sealed class TreeInspector(
         lock (feed.Tree.Gate)
         {
             return PathSearch.MaySee(feed.Tree, caller, path);
+        }
+    }
+
+    public ZNodePermissions FindPermissions(ZNodeCaller caller, string path, IReadOnlyList<AclEntry> acl)
+    {
+        lock (feed.Tree.Gate)
+        {
+            return SubtreeOwners.FindPermissions(feed.Tree, acl, caller.Identities, path);
         }
     }
 
