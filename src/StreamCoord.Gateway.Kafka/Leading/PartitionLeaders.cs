@@ -52,7 +52,7 @@ internal sealed class PartitionLeaders(ILocalPartitions locals, ILocalFollowers 
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            return new(ErrorCode.NotLeaderOrFollower, failure.Message, LeaderEpoch.Unknown, Offset.None);
+            return new(ErrorCode.NotLeaderOrFollower, failure.Brief(), LeaderEpoch.Unknown, Offset.None);
         }
     }
 

@@ -298,7 +298,7 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
         }
         catch (StreamCoordException failure)
         {
-            StreamLog.NotRead(_context.Logger, _partition, failure.Message);
+            StreamLog.NotRead(_context.Logger, _partition, failure.Brief());
             (_interruption, _tail) = ((failure, tail.Epoch), null);
             await tail.DisposeAsync();
             return false;
@@ -371,7 +371,7 @@ internal sealed class PartitionQueue : IQueueAdapterReceiver, IQueueCache, ICall
             }
             catch (StreamCoordException failure)
             {
-                StreamLog.NotRead(_context.Logger, _partition, failure.Message);
+                StreamLog.NotRead(_context.Logger, _partition, failure.Brief());
                 await Task.Delay(RetryPause, _context.Time, cancellationToken);
             }
         }

@@ -103,7 +103,7 @@ internal sealed partial class MetadataStart(IClusterNodes nodes, LeadershipCache
             || (nodes is not LoneNode && failure is OrleansException and not CoordinationUnavailableException { IsLasting: true });
         if (mayHeal)
         {
-            Log(failure.Message);
+            Log(failure.Brief());
         }
         return mayHeal;
     }

@@ -357,7 +357,7 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         {
             return (ifUnanswered ?? refuse)(
                 ErrorCode.NotLeaderOrFollower,
-                $"Node {leader}, which leads {_partition}, could not be reached: {failure.Message}"
+                $"Node {leader}, which leads {_partition}, could not be reached: {failure.Brief()}"
             );
         }
     }
@@ -408,12 +408,12 @@ internal class PartitionGrain(PartitionServices parts) : Grain, IPartitionGrain,
         {
             return Access.Refused(
                 ErrorCode.KafkaStorageError,
-                $"The leadership table cannot be written: {exception.Message.TrimEnd('.')}. Retry when it is available."
+                $"The leadership table cannot be written: {exception.Brief().TrimEnd('.')}. Retry when it is available."
             );
         }
         catch (LeadershipRefusedException exception)
         {
-            return Access.Refused(ErrorCode.NotLeaderOrFollower, exception.Message);
+            return Access.Refused(ErrorCode.NotLeaderOrFollower, exception.Brief());
         }
     }
 

@@ -212,11 +212,11 @@ internal sealed partial class TopicGrain(
             // A silo that stops cancels the waits for its tree. The caller learns of an outage, and is often the controller, which retries.
             if (failure.IsUnavailable() || failure is IOException or OperationCanceledException or ObjectDisposedException)
             {
-                LogInterrupted(logger, Own.Name, failure.Message);
+                LogInterrupted(logger, Own.Name, failure.Brief());
                 return TopicReply.Refused(
                     ErrorCode.KafkaStorageError,
                     $"The znode tree or the leadership table failed while changing topic '{Own.Name}': "
-                        + $"{failure.Message} Check the disk and the quorum or database, and retry."
+                        + $"{failure.Brief()} Check the disk and the quorum or database, and retry."
                 );
             }
             LogFailedChange(logger, failure, Own.Name);

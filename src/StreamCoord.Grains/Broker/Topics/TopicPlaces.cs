@@ -77,7 +77,7 @@ internal sealed class TopicPlaces(
         }
         catch (Exception failure) when (failure.IsUnavailable() || failure is DatabaseException)
         {
-            return failure.Message;
+            return failure.Brief();
         }
     }
 

@@ -107,7 +107,7 @@ internal sealed partial class BackupPauses(
             // notified.
             if (!_mayHaveLapsed)
             {
-                LogNotTold(logger, failure.Message);
+                LogNotTold(logger, failure.Brief());
             }
             _mayHaveLapsed = true;
         }

@@ -51,7 +51,7 @@ internal sealed partial class Backups(
             }
             catch (Exception failure) when (failure.IsUnavailable())
             {
-                refusal = Refused(failure.Message);
+                refusal = Refused(failure.Brief());
             }
         }
         LogRefused(logger, refusal!.Message!);

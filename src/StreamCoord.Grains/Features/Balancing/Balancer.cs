@@ -118,7 +118,7 @@ internal sealed class Balancer(
         catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new IOException(
-                $"The balancer is unavailable: {failure.Message} Check 'streamcoord cluster status', and retry.",
+                $"The balancer is unavailable: {failure.Brief()} Check 'streamcoord cluster status', and retry.",
                 failure
             );
         }

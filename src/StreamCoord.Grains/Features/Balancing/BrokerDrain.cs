@@ -79,13 +79,13 @@ internal sealed class BrokerDrain(
         }
         catch (DbException failure)
         {
-            return new DrainReply(ErrorCode.KafkaStorageError, $"The leadership table could not be read or written: {failure.Message}", 0);
+            return new DrainReply(ErrorCode.KafkaStorageError, $"The leadership table could not be read or written: {failure.Brief()}", 0);
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
             return new DrainReply(
                 ErrorCode.KafkaStorageError,
-                $"The drain of broker {broker} could not be recorded: {failure.Message} Retry.",
+                $"The drain of broker {broker} could not be recorded: {failure.Brief()} Retry.",
                 0
             );
         }

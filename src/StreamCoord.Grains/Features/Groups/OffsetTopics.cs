@@ -87,7 +87,7 @@ internal sealed class OffsetTopics(
         {
             throw new CoordinatorUnavailableException(
                 ErrorCode.CoordinatorLoadInProgress,
-                $"The coordinator cannot look up topic '{name}': {failure.Message} Try again."
+                $"The coordinator cannot look up topic '{name}': {failure.Brief()} Try again."
             );
         }
     }

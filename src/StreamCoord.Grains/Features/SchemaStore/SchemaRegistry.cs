@@ -124,7 +124,7 @@ internal sealed class SchemaRegistry(
         {
             throw new RegistryException(
                 failure is TimeoutException ? RegistryError.Timeout : RegistryError.ForwardingFailed,
-                $"The leader of '{parser.Options.Topic}' did not respond: {failure.Message} Retry later.",
+                $"The leader of '{parser.Options.Topic}' did not respond: {failure.Brief()} Retry later.",
                 failure
             );
         }

@@ -84,7 +84,7 @@ internal sealed class SchemaWriter(SchemaTopic topic, SchemaLedger ledger, Schem
             {
                 var refusal = new RegistryException(
                     RegistryError.StoreFailed,
-                    $"The registry's znodes are unavailable: {failure.Message} Retry later."
+                    $"The registry's znodes are unavailable: {failure.Brief()} Retry later."
                 );
                 Array.ForEach(all, waiting => waiting.Done.TrySetException(refusal));
             }

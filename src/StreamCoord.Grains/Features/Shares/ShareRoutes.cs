@@ -54,7 +54,7 @@ internal sealed class ShareRoutes(CoordinatorLocator leaders, IGrainFactory grai
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            return refuse(away, $"Node {node} could not be reached: {failure.Message}");
+            return refuse(away, $"Node {node} could not be reached: {failure.Brief()}");
         }
     }
 

@@ -130,7 +130,7 @@ internal sealed class TableNodes(ServiceTree tree, TimeProvider time, Attempts a
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            throw new TableException($"The tables' znodes are unavailable: {failure.Message}", failure);
+            throw new TableException($"The tables' znodes are unavailable: {failure.Brief()}", failure);
         }
     }
 

@@ -48,7 +48,7 @@ internal sealed class TierReplicas(IGrainFactory grains, IClusterNodes nodes, Le
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            throw new IOException($"Node {node} did not respond: {failure.Message}", failure);
+            throw new IOException($"Node {node} did not respond: {failure.Brief()}", failure);
         }
     }
 }

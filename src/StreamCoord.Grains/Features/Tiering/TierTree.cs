@@ -51,7 +51,7 @@ internal sealed class TierTree(IServiceProvider services, TimeProvider time)
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            throw new TierException($"The tier's znodes are unavailable: {failure.Message}", failure);
+            throw new TierException($"The tier's znodes are unavailable: {failure.Brief()}", failure);
         }
     }
 }

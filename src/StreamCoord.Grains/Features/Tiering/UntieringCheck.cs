@@ -35,7 +35,7 @@ internal sealed class UntieringCheck(TierReplicas replicas, IGrainFactory grains
         {
             throw new OperationRefusedException(
                 ErrorCode.RequestTimedOut,
-                $"Tiering stays on, because it is unknown which records the disks have. {failure.Message} Retry when all replicas are up."
+                $"Tiering stays on, because it is unknown which records the disks have. {failure.Brief()} Retry when all replicas are up."
             );
         }
         return losses.Count == 0

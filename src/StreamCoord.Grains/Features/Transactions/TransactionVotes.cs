@@ -84,7 +84,7 @@ internal sealed class TransactionVotes(ICoordination tree, ZNodeOptions options,
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            return ZNodeReply.Refused(ZNodeError.ConnectionLoss, failure.Message);
+            return ZNodeReply.Refused(ZNodeError.ConnectionLoss, failure.Brief());
         }
     }
 }

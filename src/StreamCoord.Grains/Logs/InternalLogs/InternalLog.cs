@@ -114,7 +114,7 @@ internal sealed class InternalLog(
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            throw fail(ErrorCode.RequestTimedOut, failure.Message, failure);
+            throw fail(ErrorCode.RequestTimedOut, failure.Brief(), failure);
         }
     }
 
@@ -143,7 +143,7 @@ internal sealed class InternalLog(
             }
             catch (Exception failure) when (failure.IsUnavailable())
             {
-                problem = (ErrorCode.RequestTimedOut, failure.Message, failure);
+                problem = (ErrorCode.RequestTimedOut, failure.Brief(), failure);
             }
             return null;
         }

@@ -62,7 +62,7 @@ internal sealed partial class FinalLogs(IFinalLogTable? table)
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            LogNotSaved(context.Logger, failure.Message);
+            LogNotSaved(context.Logger, failure.Brief());
         }
     }
 

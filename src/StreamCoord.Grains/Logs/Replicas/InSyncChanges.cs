@@ -88,7 +88,7 @@ internal sealed partial class InSyncChanges(
             // An outage of the database is reported once, and not for every partition.
             if (!failure.IsUnavailable())
             {
-                LogUnchanged(logger, topics?.Of(before.TopicId) ?? before.TopicId.ToString(), before.Partition, failure.Message);
+                LogUnchanged(logger, topics?.Of(before.TopicId) ?? before.TopicId.ToString(), before.Partition, failure.Brief());
             }
             await Task.Delay(RetryDelay, clock.Time);
             return null;

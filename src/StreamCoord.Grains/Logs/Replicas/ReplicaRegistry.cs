@@ -434,7 +434,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
             // An outage of the table is reported once, and not for every partition.
             if (!failure.IsUnavailable())
             {
-                LogNotTakenOver(_logger, _context.Topics.Of(replica.TopicId), replica.Partition, failure.Message);
+                LogNotTakenOver(_logger, _context.Topics.Of(replica.TopicId), replica.Partition, failure.Brief());
             }
             await Task.Delay(RetryDelay, _context.Clock.Time);
         }
@@ -491,7 +491,7 @@ internal sealed partial class ReplicaRegistry : ILifecycleParticipant<ISiloLifec
             catch (IOException failure)
             {
                 // The files stay until the next start.
-                LogNotFound(_logger, row.Partition, _context.Topics.Of(row.TopicId), failure.Message);
+                LogNotFound(_logger, row.Partition, _context.Topics.Of(row.TopicId), failure.Brief());
             }
         }
     }

@@ -99,7 +99,7 @@ internal sealed class TreeLog
         }
         catch (Exception failure) when (failure is LeadershipRefusedException or IOException or DbException)
         {
-            throw new CoordinationUnavailableException($"The znode log cannot begin a new epoch: {failure.Message}");
+            throw new CoordinationUnavailableException($"The znode log cannot begin a new epoch: {failure.Brief()}");
         }
     }
 
@@ -164,7 +164,7 @@ internal sealed class TreeLog
         catch (Exception failure) when (failure.IsUnavailable())
         {
             throw new CoordinationUnavailableException(
-                $"This silo's replica of the znode log is incomplete, and its leader could not be reached: {failure.Message}"
+                $"This silo's replica of the znode log is incomplete, and its leader could not be reached: {failure.Brief()}"
             );
         }
         return reply.Error == ErrorCode.None

@@ -135,7 +135,7 @@ internal sealed class AbsentKeyCheck(IServiceProvider services) : IAppendCheck
                 failure is OperationRefusedException { Error: ErrorCode.ConcurrentTransactions }
                     ? ErrorCode.ConcurrentTransactions
                     : ErrorCode.OffsetNotAvailable,
-                $"The condition key-absent needs every partition of '{append.Topic}', so nothing was written. {failure.Message}"
+                $"The condition key-absent needs every partition of '{append.Topic}', so nothing was written. {failure.Brief()}"
             );
         }
     }

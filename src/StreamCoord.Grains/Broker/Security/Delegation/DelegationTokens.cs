@@ -48,7 +48,7 @@ internal sealed class DelegationTokens(
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            throw new IOException($"The delegation token {id} cannot be checked now. {failure.Message}", failure);
+            throw new IOException($"The delegation token {id} cannot be checked now. {failure.Brief()}", failure);
         }
     }
 
@@ -140,7 +140,7 @@ internal sealed class DelegationTokens(
     public void Dispose() => _creating.Dispose();
 
     private static DelegationReply Unavailable(Exception failure) =>
-        DelegationReply.Refused(ErrorCode.RequestTimedOut, $"The delegation tokens are unavailable. {failure.Message} Try again.");
+        DelegationReply.Refused(ErrorCode.RequestTimedOut, $"The delegation tokens are unavailable. {failure.Brief()} Try again.");
 
     private static string Describe(DelegationToken token) =>
         string.Create(

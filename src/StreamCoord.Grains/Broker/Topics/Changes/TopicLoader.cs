@@ -107,7 +107,7 @@ internal sealed partial class TopicLoader(
         }
         catch (Exception failure) when (failure.IsUnavailable() || failure is DatabaseException)
         {
-            LogUnsettled(logger, own.Name, failure.Message);
+            LogUnsettled(logger, own.Name, failure.Brief());
             own.Topic = views.Show(own, own.Stored!);
             own.SettleLater();
         }

@@ -31,7 +31,7 @@ internal sealed class LeaderUploads(IGrainFactory grains, IClusterNodes nodes, L
         }
         catch (Exception failure) when (MayPass(failure))
         {
-            throw new BackupFailedException($"{cut.Partition} could not be uploaded. {failure.Message}");
+            throw new BackupFailedException($"{cut.Partition} could not be uploaded. {failure.Brief()}");
         }
 
         async Task<CopyState?> TryAsync()

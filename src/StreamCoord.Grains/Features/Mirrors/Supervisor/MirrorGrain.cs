@@ -63,7 +63,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
         }
         catch (KafkaClientException failure)
         {
-            return new MirrorReply(ErrorCode.InvalidRequest, failure.Message);
+            return new MirrorReply(ErrorCode.InvalidRequest, failure.Brief());
         }
         catch (OperationCanceledException) when (timeout.IsCancellationRequested)
         {
@@ -74,7 +74,7 @@ internal sealed class MirrorGrain(MirrorServices services, MirrorCheck check, Me
         }
         catch (Exception failure) when (failure.IsUnavailable() || failure is OperationCanceledException or WrongVersionException)
         {
-            return new MirrorReply(ErrorCode.RequestTimedOut, $"Mirror '{Name}' was interrupted: {failure.Message} Repeat the request.");
+            return new MirrorReply(ErrorCode.RequestTimedOut, $"Mirror '{Name}' was interrupted: {failure.Brief()} Repeat the request.");
         }
     }
 

@@ -111,7 +111,7 @@ internal sealed class SharePartitionGrain(ShareServices services) : Grain, IShar
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            return refuse(ErrorCode.CoordinatorNotAvailable, $"The state of group '{_groupId}' is unavailable: {failure.Message}");
+            return refuse(ErrorCode.CoordinatorNotAvailable, $"The state of group '{_groupId}' is unavailable: {failure.Brief()}");
         }
         finally
         {

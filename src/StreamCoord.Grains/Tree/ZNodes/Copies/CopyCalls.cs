@@ -43,7 +43,7 @@ internal sealed class CopyCalls(ZNodeGrains grains, TreeFeed feed)
         }
         catch (Exception failure) when (failure.IsUnavailable())
         {
-            throw new CopyRefusedException(ZNodeError.ConnectionLoss, $"The znode tree is unavailable: {failure.Message}");
+            throw new CopyRefusedException(ZNodeError.ConnectionLoss, $"The znode tree is unavailable: {failure.Brief()}");
         }
     }
 }
