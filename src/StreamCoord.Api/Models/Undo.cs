@@ -10,7 +10,14 @@ namespace StreamCoord.Api.Models;
 public sealed record UndoableChange(string Id, Subject Subject, string Description, long Timestamp, long Until, Actor? Actor);
 
 /// <summary>What can be undone, newest first, and a sentence for each kind of change that could not be listed.</summary>
-public sealed record UndoList(IReadOnlyList<UndoableChange> Items, IReadOnlyList<string> Gaps);
+public sealed record UndoList(IReadOnlyList<UndoableChange> Items, IReadOnlyList<string> Gaps)
+{
+    /// <summary>Null if the silo does not tell.</summary>
+    public KeptRoom? Room { get; init; }
+}
+
+/// <summary>The topics and partitions that can still be deleted before a kept topic is purged to make room.</summary>
+public sealed record KeptRoom(int Topics, long Partitions);
 
 /// <summary>What an undo will do, or has done.</summary>
 /// <param name="Change">The change.</param>

@@ -15,6 +15,8 @@ internal sealed class Target(Invocation call)
 
     public ZNodeWriter ZNodes { get; } = new(call);
 
+    public bool IsAuthorizationEnabled => _caller!.IsAuthorizationEnabled;
+
     /// <summary>Creates the exception that makes a step an obstacle of its plan.</summary>
     public static CliException Obstacle(string reason) => new(ExitCodes.Refused, reason) { Status = HttpStatusCode.Conflict };
 

@@ -122,6 +122,10 @@ internal static class ApplyCommands
                     file[section.Key] = content;
                 }
             }
+            catch (CliException refusal) when (refusal.Status == HttpStatusCode.Forbidden && chosen is [] && section.Key != "znodes")
+            {
+                call.Terminal.Note($"The {section.Key} are left out, because you may not read them.");
+            }
             catch (CliException refusal) when (refusal.Status == HttpStatusCode.Forbidden)
             {
                 throw new CliException(

@@ -58,6 +58,7 @@ internal static class ProblemView
             SubjectKinds.Transaction => context
                 .Features.Get<HttpCaller>()
                 ?.Allows(AclOperation.Describe, AclResourceType.TransactionalId, problem.Subject) != false,
+            SubjectKinds.Team when context.Features.Get<HttpCaller>()?.Requester.Has(Role.Prefix + problem.Subject) == true => true,
             _ => context.AllowsCluster(AclOperation.Describe),
         };
 

@@ -9,7 +9,13 @@ using StreamCoord.ZNodes.Copies;
 namespace StreamCoord.Gateway.Http.Undo;
 
 /// <summary>Lists and undoes changes. A caller sees those whose subjects it may describe, and undoes those that it may read.</summary>
-internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests znodes, TimeProvider time, IFormerAcls? formerAcls = null)
+internal sealed class UndoResource(
+    IEnumerable<IUndoer> undoers,
+    ZNodeRequests znodes,
+    TimeProvider time,
+    IFormerAcls? formerAcls = null,
+    IUndoRoom? room = null
+)
 {
     private static readonly TimeSpan Patience = TimeSpan.FromSeconds(10);
 
@@ -38,7 +44,10 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
                 gaps.Add(failure.Error.Detail);
             }
         }
-        return new([.. changes.OrderByDescending(change => change.Timestamp)], gaps);
+        return new([.. changes.OrderByDescending(change => change.Timestamp)], gaps)
+        {
+            Room = room?.Measure() is var (topics, partitions) ? new(topics, partitions) : null,
+        };
     }
 
     public Task<UndoPlan> PlanAsync(HttpContext context) => PrepareAsync(context, _ => Task.CompletedTask);
@@ -136,7 +145,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         }
         catch (IOException failure)
         {
-            throw new RequestException(GatewayErrors.Unavailable(failure.Message));
+            throw new RequestException(GatewayErrors.Unavailable(failure.Brief()));
         }
     }
 
@@ -170,7 +179,7 @@ internal sealed class UndoResource(IEnumerable<IUndoer> undoers, ZNodeRequests z
         }
         catch (Exception failure) when (failure.IsUnavailable() || failure is IOException or OperationCanceledException)
         {
-            string reason = failure is OperationCanceledException ? "Their history was not read in time." : failure.Message;
+            string reason = failure is OperationCanceledException ? "Their history was not read in time." : failure.Brief();
             throw new RequestException(
                 GatewayErrors.Unavailable($"The changes of {undoer.Kind}s cannot be listed now. {reason} Try again.")
             );

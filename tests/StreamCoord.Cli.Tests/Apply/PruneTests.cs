@@ -1,5 +1,6 @@
 using System.Text.RegularExpressions;
 using StreamCoord.Cli.Apply;
+using StreamCoord.Cli.Tests.Mirrors;
 
 namespace StreamCoord.Cli.Tests.Apply;
 
@@ -75,6 +76,31 @@ public sealed class PruneTests(OneSilo silo) : IDisposable
     }
 
     [Fact]
+    public async Task AFile_IsKnownByItsPathInItsRepository()
+    {
+        Array.ForEach(["first/.git", "second/.git"], marker => _work.Write("", marker));
+        (await _work.ApplyAsync(Nothing + "topics: {X-prod: }", name: "first/prod/topics.yaml")).Done();
+        (await _work.ApplyAsync(Nothing + "topics: {X-stage: }", name: "first/stage/topics.yaml")).Done();
+
+        ToolResult pruned = (await _work.ApplyAsync(Nothing, "--prune", "second/stage/topics.yaml")).Done();
+
+        Assert.Equal(["- topic X-stage"], pruned.Lines.Where(line => line[0] == '-'));
+    }
+
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task MoreTopicsThanTheClusterCanKeep_AreRefused()
+    {
+        await using Site site = await Site.StartAsync(new() { Settings = { ["Topics:Defaults"] = "streamcoord.undo.ms=3600000" } });
+        string topics = string.Join(", ", Enumerable.Range(0, 1_001).Select(i => $"t{i}: "));
+        await site.RunAsync($"apply {_work.Write($"{Nothing}topics: {{{topics}}}")}");
+
+        ToolResult refused = await site.TryAsync($"apply {_work.Write(Nothing)} --prune");
+
+        Assert.Contains("deletes 1001 with 1001 partitions, and the cluster can keep only 1000 more", refused.Out);
+        await site.RunAsync("topics describe t0");
+    }
+
+    [Fact]
     public async Task ATopicThatMovesToAnotherFile_BelongsToThatFile()
     {
         const string Moved = "inventory: /X/other\n";
@@ -119,6 +145,16 @@ public sealed class PruneTests(OneSilo silo) : IDisposable
     }
 
     [Fact]
+    public async Task AZNodeWhoseAclForbidsChildren_GetsItsListedOnes()
+    {
+        const string File = "znodes: {/X/ro: {acl: [world:anyone:r]}, /X/ro/kid: one}";
+
+        (await _work.ApplyAsync(File)).Done();
+
+        (await _work.ApplyAsync(File, "--dry-run")).Done();
+    }
+
+    [Fact]
     public async Task ARunThatFailsHalfway_IsFinishedByTheNext()
     {
         // The topics' names collide, which the check of each one alone does not find.
@@ -138,7 +174,7 @@ public sealed class PruneTests(OneSilo silo) : IDisposable
         var begun = new Created("a.yaml", Identity: null);
         var killed = new Inventory("/i", 0, new Dictionary<string, Created>()) { Objects = { ["topic a"] = begun, ["topic b"] = begun } };
         var inventory = new Inventory("/i", 1, Inventory.TryRead(killed.Write())!);
-        var ownership = new Ownership(new Dictionary<string, Inventory> { ["a.yaml"] = inventory });
+        var ownership = new Ownership(new Dictionary<string, Inventory> { ["a.yaml"] = inventory }, path => path);
 
         ownership.List("topic a", "a.yaml", identity: "1");
 

@@ -34,7 +34,10 @@ public sealed class TeamFileTests(SubtreeOwnerTests.Server server) : IClassFixtu
         (await ApplyAsync("shop", Inventory + Shop)).Done();
 
         (await ApplyAsync("shop", Inventory + Shop, "--dry-run")).Done();
-        Assert.Contains("shop.packers:", (await server.TryAsync("shop", "export topics queues schemas --znodes /shop")).Done().Out);
+        ToolResult exported = (await server.TryAsync("shop", "export --znodes /shop")).Done();
+        Assert.Contains("shop.packers:", exported.Out);
+        Assert.Contains("The roles are left out", exported.Error);
+        Assert.Contains("would have 6 partitions", (await ApplyAsync("shop", "topics: {shop.a: }\nqueues: {shop.q: {topic: shop.b}}")).Out);
         Assert.Contains(
             "would have 7 partitions",
             (await ApplyAsync("shop", "topics: {shop.a: {partitions: 2}, shop.b: {partitions: 2}}")).Out
@@ -44,6 +47,21 @@ public sealed class TeamFileTests(SubtreeOwnerTests.Server server) : IClassFixtu
         Assert.Contains("! team shop", (await ApplyAsync("shop", "teams: {shop: {prefix: shop.}}")).Out);
         Assert.Contains("NoAuth", (await ApplyAsync("other", Inventory, "--prune")).Error);
         Assert.EndsWith("4 to delete.", (await ApplyAsync("shop", Inventory, "--prune")).Done().Lines[^1]);
+    }
+
+    [Fact]
+    public async Task ANewTeam_GetsItsLimitsAfterItsTopics()
+    {
+        const string File = """
+            teams: {big: {prefix: big., max_partitions: 0, max_retention: 1.5s, max_stored: none}}
+            topics: {big.a: {partitions: 5}}
+            """;
+
+        (await ApplyAsync(null, File)).Done();
+
+        (await ApplyAsync(null, File, "--dry-run")).Done();
+        Assert.Contains("max_retention: 1.5s", (await server.TryAsync(null, "export teams")).Done().Out);
+        Assert.Contains("needs a unit", (await ApplyAsync(null, "teams: {big: {prefix: big., max_retention: 30}}")).Error);
     }
 
     private Task<ToolResult> ApplyAsync(string? user, string text, string flags = "")

@@ -1,4 +1,5 @@
-using System.Text.Json.Nodes;
+using System.Globalization;
+using System.Text.RegularExpressions;
 using Confluent.Kafka;
 using StreamCoord.Cli.Tests.Mirrors;
 using StreamCoord.Cli.Tests.Undo;
@@ -62,16 +63,20 @@ public sealed class SharedClusterTests(UndoSite fixture) : IClassFixture<UndoSit
     [Fact]
     public async Task SafeToStop_DoesNotCountADeletedTopic()
     {
-        JsonNode status = JsonNode.Parse(await Site.RunAsync("cluster status --output json"))!;
-        string command = $"cluster safe-to-stop {status["brokers"]![0]!["broker_id"]}";
-        await Site.RunAsync("topics create counted --partitions 100");
+        await Site.RunAsync("topics create counted --partitions 7");
         await Site.WriteAsync("counted", "a");
-        Assert.Matches(@"\b1\d\d partitions cannot be written", await Site.RunAsync(command));
+        int before = await CountAsync();
 
         await Site.RunAsync("topics delete counted");
 
         await Site.FindUndoAsync("counted");
-        Assert.DoesNotMatch(@"\b1\d\d partitions", await Site.RunAsync(command));
+        Assert.Equal(before - 7, await CountAsync());
+
+        async Task<int> CountAsync() =>
+            int.Parse(
+                Regex.Match(await Site.RunAsync("cluster safe-to-stop 1"), @"(\d+) partitions? cannot").Groups[1].Value,
+                CultureInfo.InvariantCulture
+            );
     }
 
     [Fact]

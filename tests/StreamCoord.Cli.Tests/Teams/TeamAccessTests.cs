@@ -17,6 +17,18 @@ namespace StreamCoord.Cli.Tests.Teams;
 public sealed class TeamAccessTests(TeamSite site) : IClassFixture<TeamSite>
 {
     [Fact]
+    public async Task AMember_SeesItsOwnProblems_AndNoOthers()
+    {
+        string[] teams = [await site.AddTeamAsync("--max-stored 10"), await site.AddTeamAsync("--max-stored 10")];
+        await Task.WhenAll(teams.Select(team => site.RunAsync(team, $"produce {team}.full", "more than ten bytes")));
+        await Poll.ForAsync(() => site.TryAsync(null, "problems"), all => teams.All(all.Out.Contains));
+
+        string seen = (await site.TryAsync(teams[0], "problems")).Out;
+
+        Assert.Equal([true, false], teams.Select(seen.Contains));
+    }
+
+    [Fact]
     public async Task OverHttp_AMemberManagesItsOwn_AndIsRefusedTheOthers()
     {
         (string shop, string bank) = await AddTwoAsync();

@@ -6,6 +6,7 @@ using StreamCoord.Protocol.Kafka.Messages;
 using StreamCoord.Protocol.ZooKeeper;
 using StreamCoord.Protocol.ZooKeeper.Messages;
 using StreamCoord.Security;
+using StreamCoord.TestSupport;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Gateway.Kafka.Tests.Rights;
@@ -87,6 +88,25 @@ public sealed class ClosedSiloTests : IAsyncLifetime
         Assert.Equal(logins, served);
         Assert.Equal(HttpStatusCode.Forbidden, (await dave.GetAsync("/metrics", Stop)).StatusCode);
         Assert.Equal(HttpStatusCode.OK, (await root.GetAsync("/metrics", Stop)).StatusCode);
+    }
+
+    [Fact]
+    public async Task ATeamsMember_GetsOnlyItsOwnMetrics()
+    {
+        using HttpClient root = _fixture.CreateHttp("admin"),
+            dave = _fixture.CreateHttp("dave");
+        await using KafkaClient admin = await _fixture.LogInAsync("admin");
+        await admin.CreateTopicAsync("crew.shifts");
+        (await root.PutAsJsonAsync("/v1/teams/crew", new { prefix = "crew." }, Stop)).EnsureSuccessStatusCode();
+        (await root.PutAsync("/v1/roles/crew/users/dave", null, Stop)).EnsureSuccessStatusCode();
+
+        string seen = await Poll.ForAsync(
+            () => dave.GetStringAsync("/metrics", Stop),
+            text => text.Contains("crew.shifts", StringComparison.Ordinal)
+        );
+
+        Assert.DoesNotContain(Secret, seen, StringComparison.Ordinal);
+        Assert.DoesNotContain("streamcoord_log_open", seen, StringComparison.Ordinal);
     }
 
     [Fact]

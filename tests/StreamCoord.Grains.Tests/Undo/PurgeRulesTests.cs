@@ -27,12 +27,25 @@ public sealed class PurgeRulesTests
     {
         Assert.Equal(
             ["2"],
-            PurgeRules.ForLimits([(Topic(1), 0), (Topic(2), 1), (Topic(3), 90)], partitionsMax: 100).Select(topic => topic.Id)
+            PurgeRules.ForLimits([(Topic(1), 0), (Topic(2), 1), (Topic(3), 90)], partitionsMax: 100, _ => null).Select(topic => topic.Id)
         );
         Assert.Equal(
             "0",
-            Assert.Single(PurgeRules.ForLimits(Enumerable.Range(0, PurgeRules.KeptMax + 1).Select(i => (Topic(i), 1)), long.MaxValue)).Id
+            Assert
+                .Single(
+                    PurgeRules.ForLimits(Enumerable.Range(0, PurgeRules.KeptMax + 1).Select(i => (Topic(i), 1)), long.MaxValue, _ => null)
+                )
+                .Id
         );
+    }
+
+    [Fact]
+    public void TheTeamThatKeepsTheMost_GivesWay()
+    {
+        (DeletedTopic, int)[] kept = [(Topic(0) with { Name = "modest" }, 1), .. Enumerable.Range(1, 1_100).Select(i => (Topic(i), 1))];
+
+        Assert.Equal(Enumerable.Range(1, 101), PurgeRules.ForLimits(kept, long.MaxValue, name => name).Select(each => (int)each.DeletedMs));
+        Assert.DoesNotContain(PurgeRules.ForLimits(kept, partitionsMax: 400, name => name), topic => topic.Name == "modest");
     }
 
     private static DeletedTopic Topic(int number) =>

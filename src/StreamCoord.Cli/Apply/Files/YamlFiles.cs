@@ -16,6 +16,10 @@ internal static class YamlFiles
     /// <summary>Reads a text file. What goes wrong is reported for the place that names it.</summary>
     public static string ReadText(string path, string place)
     {
+        if (Directory.Exists(path))
+        {
+            throw CliException.Usage($"{place}: It is a directory. Name its files, as in {Path.Combine(path, "*.yaml")}.");
+        }
         try
         {
             using StreamReader reader = StrictText.Open(File.OpenRead(path));

@@ -76,13 +76,13 @@ internal sealed class YamlValue(string file, string key, YamlNode node, long lin
 
     public bool Flag() => bool.TryParse(Text(), out bool flag) ? flag : throw Refuse($"'{key}' is '{Text()}': expected true or false.");
 
-    /// <summary>A positive number. If it is in "ms" or "bytes", it can have a unit.</summary>
-    public long Number(long max = long.MaxValue, string unit = "") =>
+    /// <summary>A whole number. If it is in "ms" or "bytes", it can have a unit.</summary>
+    public long Number(long max = long.MaxValue, long min = 1, string unit = "") =>
         long.TryParse(Units.Expand($".{unit}", Text()), NumberStyles.None, CultureInfo.InvariantCulture, out long number)
-        && number >= 1
+        && number >= min
         && number <= max
             ? number
-            : throw Refuse($"'{key}' is '{Text()}': expected a whole number from 1 to {max}.{Units.DescribeFor($".{unit}")}");
+            : throw Refuse($"'{key}' is '{Text()}': expected a whole number from {min} to {max}.{Units.DescribeFor($".{unit}")}");
 
     private YamlValue[] OwnEntries() =>
         Untagged() is YamlMappingNode mapping

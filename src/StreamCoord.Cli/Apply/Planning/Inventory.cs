@@ -5,7 +5,7 @@ using System.Text.Json.Serialization;
 namespace StreamCoord.Cli.Apply;
 
 /// <summary>An object that a file has created.</summary>
-/// <param name="File">The file's name, without its directory.</param>
+/// <param name="File">The file's path in its Git repository, or else its full path.</param>
 /// <param name="Identity">Tells the object from a later one of its name. Null until its creation is known to have ended.</param>
 internal sealed record Created(string File, string? Identity);
 

@@ -2,12 +2,10 @@ namespace StreamCoord.Cli.Apply;
 
 /// <summary>Decides what the given files own, and updates their inventories in memory. Pure; not thread-safe.</summary>
 /// <param name="inventoryOf">The inventory of each given file that names one, by the file's path.</param>
-internal sealed class Ownership(IReadOnlyDictionary<string, Inventory> inventoryOf)
+/// <param name="nameOf">Returns the name under which an inventory knows the file with a path.</param>
+internal sealed class Ownership(IReadOnlyDictionary<string, Inventory> inventoryOf, Func<string, string> nameOf)
 {
-    private readonly HashSet<(Inventory Inventory, string File)> _given =
-    [
-        .. inventoryOf.Select(file => (file.Value, Path.GetFileName(file.Key))),
-    ];
+    private readonly HashSet<(Inventory Inventory, string File)> _given = [.. inventoryOf.Select(file => (file.Value, nameOf(file.Key)))];
 
     public IReadOnlyList<Inventory> Inventories { get; } = [.. inventoryOf.Values.Distinct()];
 
@@ -37,7 +35,7 @@ internal sealed class Ownership(IReadOnlyDictionary<string, Inventory> inventory
         }
         if (isOurs && inventoryOf.TryGetValue(file, out Inventory? own))
         {
-            own.Objects[key] = new(Path.GetFileName(file), identity);
+            own.Objects[key] = new(nameOf(file), identity);
         }
     }
 

@@ -21,6 +21,7 @@ internal sealed class PlanRun(Target target, Plan plan)
         {
             await target.SelectAsync([.. batch.GroupBy(step => step.Lane ?? step.Key)], RunAsync);
         }
+        await FinishAsync();
         Record();
         if (!_failures.TryPeek(out (Step Step, CliException Cause) first))
         {
@@ -49,6 +50,22 @@ internal sealed class PlanRun(Target target, Plan plan)
             }
         }
         return _failures.IsEmpty;
+    }
+
+    // Also after a failure, so that nothing stays more open than its file says.
+    private async Task FinishAsync()
+    {
+        foreach (Step step in plan.Steps.Where(step => step.Finish is not null && _identityOfDone.ContainsKey(step.Key)))
+        {
+            try
+            {
+                await step.Finish!();
+            }
+            catch (CliException failure)
+            {
+                _failures.Enqueue((step, failure));
+            }
+        }
     }
 
     private void Record()

@@ -11,6 +11,7 @@ internal sealed class Planner
     private readonly Target _target;
     private readonly IReadOnlyList<Section> _sections;
     private readonly Dictionary<string, YamlValue> _inventoryOf = [];
+    private readonly Dictionary<string, string> _nameOf = [];
 
     /// <exception cref="CliException">A file is invalid.</exception>
     public Planner(Target target, IEnumerable<string> paths)
@@ -24,6 +25,7 @@ internal sealed class Planner
             {
                 throw CliException.Usage($"{path}: The file is empty. It needs a section, such as 'topics:'.");
             }
+            _nameOf[path] = NameOf(Path.GetFullPath(path));
             documents.ToList().ForEach(Read);
         }
     }
@@ -33,7 +35,7 @@ internal sealed class Planner
     public async Task<Plan> PlanAsync(bool prunes)
     {
         Identity caller = await _target.IdentifyAsync();
-        var ownership = new Ownership(await ReadInventoriesAsync());
+        var ownership = new Ownership(await ReadInventoriesAsync(), path => _nameOf[path]);
         (List<IReadOnlyList<Step>> batches, List<IReadOnlyList<Step>> deletions) = ([], []);
         (List<string> obstacles, List<string> kept) = ([], []);
         foreach (Section section in _sections)
@@ -47,6 +49,17 @@ internal sealed class Planner
         }
         // Deletions come last, so that an ACL or a role is removed only after its replacement exists.
         return new(caller.ClusterId, [.. batches, .. deletions], obstacles, kept, ownership.Inventories);
+    }
+
+    // prod/topics.yaml must not prune what stage/topics.yaml has created, but each checkout of a repository has the same files.
+    private static string NameOf(string path)
+    {
+        DirectoryInfo? root = Directory.GetParent(path);
+        while (root is not null && !Path.Exists(Path.Combine(root.FullName, ".git")))
+        {
+            root = root.Parent;
+        }
+        return (root is null ? path : Path.GetRelativePath(root.FullName, path)).Replace(Path.DirectorySeparatorChar, '/');
     }
 
     private static IEnumerable<Step[]> ByStage(IEnumerable<Step> steps) =>
@@ -75,9 +88,13 @@ internal sealed class Planner
         foreach (IGrouping<string, YamlValue> files in _inventoryOf.Values.GroupBy(each => each.Text()))
         {
             string path = files.Key;
-            if (files.GroupBy(each => Path.GetFileName(each.File)).FirstOrDefault(same => same.Count() > 1) is { } twins)
+            if (files.GroupBy(each => _nameOf[each.File]).FirstOrDefault(same => same.Count() > 1) is { } twins)
             {
-                throw twins.Last().Refuse($"{twins.First().File} has the same name and the same inventory. Give each its own inventory.");
+                throw twins
+                    .Last()
+                    .Refuse(
+                        $"{twins.First().File} has the same path in its repository and the same inventory. Give each its own inventory."
+                    );
             }
             files.First().Require(await _target.ZNodes.CheckAsync(path));
             files.First().Require(_sections.OfType<ZNodeSection>().Single().Lists(path) ? $"{path} is also listed under 'znodes'." : null);

@@ -32,6 +32,9 @@ internal sealed record Step(StepKind Kind, IReadOnlyList<string> Details, Func<T
     /// <summary>What is worth knowing, but changes by the second, such as the readers of a topic.</summary>
     public IReadOnlyList<string> Remarks { get; init; } = [];
 
+    /// <summary>The part of the step that would obstruct later ones, such as a new team's limits. It runs after all of them.</summary>
+    public Func<Task>? Finish { get; init; }
+
     /// <summary>Among the steps of a section, those of a higher stage start after those of a lower one have ended.</summary>
     public int Stage { get; init; }
 

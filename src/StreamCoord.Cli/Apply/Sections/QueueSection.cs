@@ -34,6 +34,13 @@ internal sealed class QueueSection(Target target) : Section<QueueCreation, Queue
     /// <summary>Returns a listed queue that has its jobs in a topic, or null.</summary>
     public string? FindReader(string topic) => Listed.FirstOrDefault(queue => queue.Value.Topic == topic).Key;
 
+    /// <summary>Returns the listed queues that do not exist.</summary>
+    public async Task<IReadOnlyList<QueueDefinition>> ListNewAsync()
+    {
+        IReadOnlyDictionary<string, QueueSummary> present = await FindAsync([.. Listed.Select(queue => queue.Key)]);
+        return [.. Listed.Where(queue => !present.ContainsKey(queue.Key)).Select(queue => DefinitionOf(queue.Value))];
+    }
+
     public override async Task<JsonNode> ExportAsync()
     {
         JsonObject queues = [];
@@ -63,7 +70,7 @@ internal sealed class QueueSection(Target target) : Section<QueueCreation, Queue
 
     protected override async Task<Step> CreateAsync(string name, QueueCreation wanted)
     {
-        var queue = new QueueDefinition(name, wanted.Topic!) { Configs = wanted.Configs ?? new Dictionary<string, string>() };
+        QueueDefinition queue = DefinitionOf(wanted);
         await CheckAsync(name, queue.Configs.Select(config => KeyValuePair.Create(config.Key, (string?)config.Value)));
         await Target.RequireAsync("READ", group: name);
         await Target.RequireAsync("READ", topic: queue.Topic);
@@ -123,6 +130,9 @@ internal sealed class QueueSection(Target target) : Section<QueueCreation, Queue
                 Remarks = [$"Unfinished jobs: {present.Figures?.Depth.ToString(provider: null) ?? "unknown"}. Its topics stay."],
             };
     }
+
+    private static QueueDefinition DefinitionOf(QueueCreation wanted) =>
+        new(wanted.Name!, wanted.Topic!) { Configs = wanted.Configs ?? new Dictionary<string, string>() };
 
     private static string[] TopicsOf(QueueSummary queue) =>
         [.. queue.Topics.Union(queue.AwaitedTopics ?? []).Order(StringComparer.Ordinal)];

@@ -17,9 +17,11 @@ internal sealed class TeamSection(Target target, RoleSection roles) : Section<Te
             var wanted = new TeamDefinition(
                 fields.Required("prefix").Text(),
                 fields["subtree"]?.Text(),
-                (int?)fields["max_partitions"]?.Number(int.MaxValue),
-                fields["max_retention"]?.Number(unit: "ms"),
-                fields["max_stored"]?.Number(unit: "bytes")
+                (int?)LimitOf(fields["max_partitions"])?.Number(int.MaxValue, min: 0),
+                LimitOf(fields["max_retention"]) is { } retention
+                    ? Units.TryParseDurationMs(retention.Text()) ?? throw retention.Refuse($"'{retention.Key}' needs a unit, as in 30d.")
+                    : null,
+                LimitOf(fields["max_stored"])?.Number(min: 0, unit: "bytes")
             );
             Add(team.Key, wanted, team);
             if (fields["users"] is { } users)
@@ -29,9 +31,9 @@ internal sealed class TeamSection(Target target, RoleSection roles) : Section<Te
         }
     }
 
-    /// <summary>The definitions that are in force once this section has been applied, of the teams that the caller may see.</summary>
+    /// <summary>The definitions that are in force when topics are applied, of the teams that the caller may see.</summary>
     public async Task<IEnumerable<KeyValuePair<string, TeamDefinition>>> ListAfterwardsAsync() =>
-        Listed.UnionBy((await FindAsync([])).Select(team => KeyValuePair.Create(team.Key, team.Value.Definition)), team => team.Key);
+        (await FindAsync([])).Select(team => KeyValuePair.Create(team.Key, Lists(team.Key) ? WantedOf(team.Key) : team.Value.Definition));
 
     public override async Task<JsonNode> ExportAsync() =>
         new JsonObject(
@@ -43,8 +45,19 @@ internal sealed class TeamSection(Target target, RoleSection roles) : Section<Te
     protected override async Task<IReadOnlyDictionary<string, TeamSummary>> FindAsync(IReadOnlyList<string> names) =>
         (await Call.ListAllAsync(TeamApi.List())).ToDictionary(team => team.Name);
 
-    protected override Task<Step> CreateAsync(string name, TeamDefinition wanted) =>
-        PlanAsync(StepKind.Create, name, wanted, Settings.Describe(ValuesOf(wanted)));
+    // A team can be above its limits, and its export must still apply to an empty cluster. So a new team gets them last.
+    protected override async Task<Step> CreateAsync(string name, TeamDefinition wanted)
+    {
+        Step whole = await PlanAsync(StepKind.Create, name, wanted, Settings.Describe(ValuesOf(wanted)));
+        var unlimited = new TeamDefinition(wanted.Prefix, wanted.Subtree);
+        return wanted == unlimited
+            ? whole
+            : new Step(whole.Kind, whole.Details, () => Call.SendAsync(TeamApi.Set(name), ApiClient.Json(unlimited)))
+            {
+                Lane = Key,
+                Finish = whole.Run,
+            };
+    }
 
     protected override async Task<Step?> ChangeAsync(string name, TeamDefinition wanted, TeamSummary present) =>
         Settings.Compare(ValuesOf(present.Definition), ValuesOf(wanted)) is { Count: > 0 } changes
@@ -61,13 +74,20 @@ internal sealed class TeamSection(Target target, RoleSection roles) : Section<Te
         };
     }
 
+    private static YamlValue? LimitOf(YamlValue? value) => value?.Text() == "none" ? null : value;
+
+    private static string DurationOf(long ms) =>
+        Units.Shorten(".ms", $"{ms}") is var text && text != $"{ms}"
+            ? text
+            : string.Create(CultureInfo.InvariantCulture, $"{ms / 1_000m}s");
+
     private static Dictionary<string, string> ValuesOf(TeamDefinition team) =>
         new Dictionary<string, string?>
         {
             ["prefix"] = team.Prefix,
             ["subtree"] = team.Subtree,
             ["max_partitions"] = team.MaxPartitions?.ToString(CultureInfo.InvariantCulture),
-            ["max_retention"] = team.MaxRetentionMs is { } ms ? Units.Shorten(".ms", $"{ms}") : null,
+            ["max_retention"] = team.MaxRetentionMs is { } ms ? DurationOf(ms) : null,
             ["max_stored"] = team.MaxStoredBytes is { } bytes ? Units.Shorten(".bytes", $"{bytes}") : null,
         }
             .Where(each => each.Value is not null)

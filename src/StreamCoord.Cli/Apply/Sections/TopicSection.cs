@@ -1,4 +1,5 @@
 using System.Collections.Concurrent;
+using System.Net;
 using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
@@ -6,6 +7,7 @@ using StreamCoord.Cli.Commands;
 using StreamCoord.Configuration;
 using StreamCoord.Grains.Topics;
 using StreamCoord.Security;
+using StreamCoord.Shares;
 using StreamCoord.Topics;
 using TopicCreation = StreamCoord.Api.Models.TopicCreation;
 
@@ -40,6 +42,8 @@ internal sealed class TopicSection(Target target, TeamSection teams, QueueSectio
     {
         _partitions.Clear();
         List<Finding> findings = [.. await base.CompareAsync(ownership, prunes)];
+        findings.AddRange(await CheckUndoRoomAsync());
+        findings.AddRange(await CheckQueueTopicsAsync());
         foreach (
             (string name, TeamDefinition team) in _partitions.Any(each => each.Value.Added > 0) ? await teams.ListAfterwardsAsync() : []
         )
@@ -175,6 +179,58 @@ internal sealed class TopicSection(Target target, TeamSection teams, QueueSectio
             {
                 Remarks = [.. usage.DescribeDeletion()],
             };
+    }
+
+    // The cluster always keeps the latest deletion, so a single one can be undone.
+    private async Task<Finding[]> CheckUndoRoomAsync()
+    {
+        long partitions = Pruned.Sum(name => _partitions[name].Present);
+        return
+            Pruned.Count > 1
+            && (await Call.SendAsync(UndoApi.List(kind: "topic"))).Room is { } room
+            && (Pruned.Count > room.Topics || partitions > room.Partitions)
+            ?
+            [
+                new(
+                    Obstacle: $"topics: The plan deletes {Pruned.Count} with {partitions} partitions, and the cluster can keep only "
+                        + $"{room.Topics} more with {room.Partitions} partitions for an undo. "
+                        + "Prune fewer, or use 'streamcoord topics delete'."
+                ),
+            ]
+            : [];
+    }
+
+    // A new queue creates its missing topics, and they count for a team's limits too.
+    private async Task<List<Finding>> CheckQueueTopicsAsync()
+    {
+        List<Finding> findings = [];
+        IReadOnlyList<QueueDefinition> created = await queues.ListNewAsync();
+        await (created.Count > 0 && _partitions.IsEmpty ? FindAsync([]) : Task.CompletedTask);
+        foreach (QueueDefinition queue in created)
+        {
+            if (!Lists(queue.DeadLetterTopic))
+            {
+                _partitions.TryAdd(queue.DeadLetterTopic, (0, 1));
+            }
+            try
+            {
+                await (
+                    Lists(queue.Topic) || _partitions.ContainsKey(queue.Topic)
+                        ? Task.CompletedTask
+                        : CreateAsync(queue.Topic, new(queue.Topic))
+                );
+            }
+            catch (CliException refusal) when (refusal.Status is >= HttpStatusCode.BadRequest and < HttpStatusCode.InternalServerError)
+            {
+                findings.Add(
+                    new(
+                        Obstacle: $"queue {queue.Name}: Its topic cannot be created. {refusal.Message} "
+                            + "To set configs, list it under 'topics'."
+                    )
+                );
+            }
+        }
+        return findings;
     }
 
     private static string ReadConfig(YamlValue config)

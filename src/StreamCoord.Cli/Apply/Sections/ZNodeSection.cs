@@ -18,7 +18,11 @@ internal sealed partial class ZNodeSection(Target target, IReadOnlyList<string> 
     : Section<WantedZNode, ZNodeWithData>(target, "znodes", "znode")
 {
     private const string Open = "world:anyone:cdrwa";
+    private const string ForChildren = "world:anyone:ca";
     private const int ShownCharsMax = 80;
+
+    // The ancestors of the listed znodes. Threads that compute them at once get the same result.
+    private HashSet<string>? _parents;
 
     // A 'digest' entry that was read without the admin permission has an x for its hash, so no user matches it. The scheme 'auth' is stored
     // as the caller's own identity, so it would never match the file.
@@ -73,10 +77,14 @@ internal sealed partial class ZNodeSection(Target target, IReadOnlyList<string> 
     {
         await RequireAllowedAsync(name);
         string?[] details = [wanted.Data is null ? null : $"data: {Show(wanted)}", wanted.Acl is null ? null : $"acl: {Show(wanted.Acl)}"];
+        // Without authorization, nobody can create children below an ACL that does not allow it. So that part of the ACL comes last.
+        IReadOnlyList<string>? acl =
+            wanted.Acl is not null && await ForbidsChildrenAsync(name, wanted.Acl) ? [.. wanted.Acl, ForChildren] : wanted.Acl;
         return new(StepKind.Create, [.. details.OfType<string>()], async () =>
-            (await Target.ZNodes.CreateAsync(name, wanted.Data, wanted.Acl)).Czxid
+            (await Target.ZNodes.CreateAsync(name, wanted.Data, acl)).Czxid
         )
         {
+            Finish = acl == wanted.Acl ? null : () => Call.SendAsync(ZNodeApi.SetAcl(name, string.Join(',', wanted.Acl!))),
             Basis = BasisOf(wanted),
             Stage = DepthOf(name),
         };
@@ -144,13 +152,18 @@ internal sealed partial class ZNodeSection(Target target, IReadOnlyList<string> 
         wanted.Secret?.ToString()
         ?? (
             wanted.Data is { Length: <= ShownCharsMax } data && System.Text.Unicode.Utf8.IsValid(data)
-                ? $"'{Encoding.UTF8.GetString(data)}'"
+                ? $"'{Encoding.UTF8.GetString(data).ReplaceLineEndings(@"\n")}'"
                 : Counted.Of(wanted.Data!.Length, "byte")
         );
 
     // The id of a 'digest' entry has a password's hash.
     private static string Show(IEnumerable<string> acl) =>
         string.Join(", ", acl.Select(entry => entry.Split(':') is ["digest", var user, _, var rest] ? $"digest:{user}:x:{rest}" : entry));
+
+    private async Task<bool> ForbidsChildrenAsync(string path, IReadOnlyList<string> acl) =>
+        !Target.IsAuthorizationEnabled
+        && (_parents ??= [.. Listed.SelectMany(znode => ZNodePath.AncestorsOf(znode.Key))]).Contains(path)
+        && !(await Call.SendAsync(ZNodeApi.Permissions("/", string.Join(',', acl)))).Permissions.Contains('c', StringComparison.Ordinal);
 
     private async Task RequireAllowedAsync(string path)
     {

@@ -12,6 +12,7 @@ using StreamCoord.Log;
 using StreamCoord.Log.Space;
 using StreamCoord.Memory;
 using StreamCoord.Problems;
+using StreamCoord.Security;
 using StreamCoord.Topics;
 
 namespace StreamCoord.Grains.Undo;
@@ -30,6 +31,7 @@ internal sealed partial class PurgeJob(
     LeadershipCache rows,
     LogManager logs,
     ClientLimits limits,
+    ISecurityStore security,
     IEventLog events,
     IGrainFactory grains,
     TimeProvider time,
@@ -139,7 +141,8 @@ internal sealed partial class PurgeJob(
         foreach (
             DeletedTopic topic in PurgeRules.ForLimits(
                 kept.Select(each => (each, LocalRowsOf(each.TopicId).Count())),
-                limits.Partitions.Max
+                limits.Partitions.Max,
+                name => security.Current.Acls.Teams.OfTopic(name)?.Name
             )
         )
         {

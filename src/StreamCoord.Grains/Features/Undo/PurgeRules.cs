@@ -18,22 +18,43 @@ internal static class PurgeRules
     public static bool WouldChoose(DiskUsage disk, long sizeBytes, IReadOnlyList<long> keptBytes) =>
         sizeBytes > 0 && keptBytes.All(other => other <= sizeBytes) && sizeBytes + keptBytes.Sum() > ToleratedBytes(disk);
 
-    /// <summary>Returns the oldest topics beyond what a silo keeps. They may add a quarter to its limit of partitions.</summary>
+    /// <summary>
+    /// Returns the topics beyond what a silo keeps. They may add a quarter to its limit of partitions. The team that keeps the most gives
+    /// up its oldest, so that one team's clean-up does not end another's undo.
+    /// </summary>
     /// <param name="kept">The kept topics, with the number of their replicas on this silo.</param>
     /// <param name="partitionsMax">The silo's limit.</param>
-    public static IEnumerable<DeletedTopic> ForLimits(IEnumerable<(DeletedTopic Topic, int ReplicaCount)> kept, long partitionsMax)
+    /// <param name="teamOf">Returns a topic's team. The topics without one count as one team.</param>
+    public static IEnumerable<DeletedTopic> ForLimits(
+        IEnumerable<(DeletedTopic Topic, int ReplicaCount)> kept,
+        long partitionsMax,
+        Func<string, string?> teamOf
+    )
     {
-        (int topics, long replicas) = (0, 0);
-        foreach ((DeletedTopic topic, int count) in kept.OrderByDescending(each => each.Topic.DeletedMs))
+        List<(DeletedTopic Topic, int ReplicaCount, string? Team)> left =
+        [
+            .. kept.OrderBy(each => each.Topic.DeletedMs).Select(each => (each.Topic, each.ReplicaCount, teamOf(each.Topic.Name))),
+        ];
+        while (left.Count > KeptMax || left.Sum(each => (long)each.ReplicaCount) > PartitionsKept(partitionsMax))
         {
-            (topics, replicas) = (topics + 1, replicas + count);
+            Func<int, long> weigh = left.Count > KeptMax ? _ => 1 : replicas => replicas;
             // The latest stays, however large it is.
-            if (topics > KeptMax || (topics > 1 && count > 0 && replicas > partitionsMax / 4))
+            if (
+                left.SkipLast(1)
+                    .Where(each => weigh(each.ReplicaCount) > 0)
+                    .GroupBy(each => each.Team)
+                    .MaxBy(team => team.Sum(each => weigh(each.ReplicaCount)))
+                is not { } largest
+            )
             {
-                yield return topic;
+                yield break;
             }
+            left.Remove(largest.First());
+            yield return largest.First().Topic;
         }
     }
+
+    public static long PartitionsKept(long partitionsMax) => partitionsMax / 4;
 
     // A purge cannot be taken back, so it must make a difference. A disk can be nearly full for months.
     private static long ToleratedBytes(DiskUsage disk) =>

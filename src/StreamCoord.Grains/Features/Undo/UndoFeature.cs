@@ -18,7 +18,7 @@ internal sealed class UndoFeature : IFeature
         services.AddSingleton<KeptAcls>().AddSingleton<INamedTopicState>(provider => provider.GetRequiredService<KeptAcls>());
         services.AddSingleton<IFormerAcls>(provider => provider.GetRequiredService<KeptAcls>());
         // A host without the job has no period either, because it would keep its deleted topics forever.
-        services.AddSingleton<IUndoPeriod, UndoPeriod>().AddSingleton<IUndoSpace, UndoSpace>();
+        services.AddSingleton<IUndoPeriod, UndoPeriod>().AddSingleton<IUndoSpace, UndoSpace>().AddSingleton<IUndoRoom, UndoRoom>();
         services.AddSingleton<ITopicRule, UndoTopicRule>();
         services.AddReportingParticipant<PurgeJob>();
         services

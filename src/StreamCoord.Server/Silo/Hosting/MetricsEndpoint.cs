@@ -9,19 +9,31 @@ namespace StreamCoord.Silo.Hosting;
 
 /// <summary>
 /// Serves <c>GET /metrics</c>: the series of the topics, groups and users that the caller may see, followed by the response of
-/// OpenTelemetry's exporter, which is the same for all callers. Thread-safe.
+/// OpenTelemetry's exporter, which is the same for all callers. A team's member without Describe on the cluster gets only the former.
+/// Thread-safe.
 /// </summary>
-internal sealed class MetricsEndpoint(UsageMetrics usage, HttpAuthentication authentication, IOptions<HttpGatewayOptions> gateway)
+internal sealed class MetricsEndpoint(
+    UsageMetrics usage,
+    HttpAuthentication authentication,
+    IOptions<HttpGatewayOptions> gateway,
+    AuthorizationOptions authorization
+)
 {
     private static readonly Endpoint WithCaller = new(null, new EndpointMetadataCollection(new CallerNeeded()), "/metrics");
 
     public static void Map(WebApplication application, AuthorizationOptions authorization)
     {
-        MetricsEndpoint endpoint = ActivatorUtilities.CreateInstance<MetricsEndpoint>(application.Services);
+        MetricsEndpoint endpoint = ActivatorUtilities.CreateInstance<MetricsEndpoint>(application.Services, authorization);
         application
             .MapPrometheusScrapingEndpoint("/metrics", meterProvider: null, branch => branch.Use(endpoint.ServeAsync), optionsName: null)
-            .WithMetadata(authorization.ProtectsMetadata ? [new ClusterNeeds(AclOperation.Describe)] : []);
+            .WithMetadata(authorization.ProtectsMetadata ? [new CallerNeeded()] : []);
     }
+
+    private static bool IsOpenMetrics(HttpContext context) =>
+        context.Response.ContentType?.StartsWith("application/openmetrics-text", StringComparison.Ordinal) == true;
+
+    private static bool IsTeamMember(HttpCaller? caller) =>
+        caller?.Store.Current.Acls.Teams.All.Any(team => caller.Requester.Has(team.Principal)) == true;
 
     private static async Task<byte[]> ExportAsync(HttpContext context, RequestDelegate exporter)
     {
@@ -42,10 +54,9 @@ internal sealed class MetricsEndpoint(UsageMetrics usage, HttpAuthentication aut
 
     private static async Task WriteAsync(PipeWriter output, UsageReport report, byte[] exported, HttpContext context)
     {
-        bool isOpenMetrics = context.Response.ContentType?.StartsWith("application/openmetrics-text", StringComparison.Ordinal) == true;
         foreach (UsageMetric metric in UsageMetric.All)
         {
-            UsageText.Write(output, metric, report, isOpenMetrics);
+            UsageText.Write(output, metric, report, IsOpenMetrics(context));
             await output.FlushAsync(context.RequestAborted);
         }
         // OpenMetrics ends with a mark.
@@ -54,6 +65,11 @@ internal sealed class MetricsEndpoint(UsageMetrics usage, HttpAuthentication aut
 
     private async Task ServeAsync(HttpContext context, RequestDelegate exporter)
     {
+        bool seesCluster = !authorization.ProtectsMetadata || context.AllowsCluster(AclOperation.Describe);
+        if (!seesCluster && !IsTeamMember(context.Features.Get<HttpCaller>()))
+        {
+            context.RequireCluster(AclOperation.Describe);
+        }
         bool takesGzip = context.Request.GetTypedHeaders().AcceptEncoding.Any(coding => coding.Value == "gzip" && coding.Quality is not 0);
         byte[] exported = await ExportAsync(context, exporter);
         HttpResponse response = context.Response;
@@ -62,6 +78,10 @@ internal sealed class MetricsEndpoint(UsageMetrics usage, HttpAuthentication aut
             await response.Body.WriteAsync(exported, context.RequestAborted);
             return;
         }
+        exported =
+            seesCluster ? exported
+            : IsOpenMetrics(context) ? "# EOF\n"u8.ToArray()
+            : [];
         UsageReport report = usage.Measure();
         if (authentication.IsEnabled)
         {
