@@ -1,6 +1,7 @@
 using System.Text;
 using System.Text.Json;
 using System.Text.Json.Nodes;
+using StreamCoord.Log.Storage;
 using YamlDotNet.Core;
 using YamlDotNet.Core.Events;
 using YamlDotNet.RepresentationModel;
@@ -16,12 +17,12 @@ internal static class YamlFiles
     /// <summary>Reads a text file. What goes wrong is reported for the place that names it.</summary>
     public static string ReadText(string path, string place)
     {
-        if (Directory.Exists(path))
-        {
-            throw CliException.Usage($"{place}: It is a directory. Name its files, as in {Path.Combine(path, "*.yaml")}.");
-        }
         try
         {
+            if (DiskPaths.IsDirectory(path))
+            {
+                throw CliException.Usage($"{place}: It is a directory. Name its files, as in {Path.Combine(path, "*.yaml")}.");
+            }
             using StreamReader reader = StrictText.Open(File.OpenRead(path));
             var text = new StringBuilder();
             char[] part = new char[64 * 1024];

@@ -1,5 +1,6 @@
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
+using StreamCoord.Log.Storage;
 
 namespace StreamCoord.Cli.Apply;
 
@@ -55,7 +56,7 @@ internal sealed class Planner
     private static string NameOf(string path)
     {
         DirectoryInfo? root = Directory.GetParent(path);
-        while (root is not null && !Path.Exists(Path.Combine(root.FullName, ".git")))
+        while (root is not null && !DiskPaths.Exists(Path.Combine(root.FullName, ".git")))
         {
             root = root.Parent;
         }
