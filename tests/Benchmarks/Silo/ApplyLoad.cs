@@ -1,6 +1,5 @@
 using System.Diagnostics;
 using StreamCoord.Benchmarks.Machine;
-using StreamCoord.Benchmarks.Measuring;
 using StreamCoord.TestSupport;
 using StreamCoord.TestSupport.Processes;
 
