@@ -40,7 +40,9 @@ public sealed class OutageTests(SampleCluster sample)
         foreach ((string name, string url, _) in PageTests.Pages)
         {
             await tab.Page.GotoAsync($"/console/{url}");
-            await Expect(tab.Page.Locator("#app:has(h1):not(:has([aria-busy]))")).ToBeVisibleAsync();
+            await tab.ShowsAsync("This silo has lost contact with the cluster's majority");
+            // Either every part has an answer, or the page says that one does not respond.
+            await Expect(tab.Page.Locator("#app:has(h1):not(:has([aria-busy])), #app:has([data-stale])")).ToBeVisibleAsync();
             string text = await tab.Page.Locator("#app").InnerTextAsync();
             faults.AddRange(
                 from word in (string[])["Exception", "   at ", "Orleans.", "This page failed", "All is well", "internal error"]

@@ -88,7 +88,10 @@ public sealed class TierPageTests(SampleCluster sample)
         };
         await using (await StreamCoordServer.StartAsync(options, stop))
         {
-            await Poll.UntilAsync(() => ListClaimFolders() is [_]);
+            // A stop during the claim's write removes the folder again.
+            await Poll.UntilAsync(() =>
+                ListClaimFolders() is [var folder] && Directory.GetFiles(folder).Any(file => Path.GetExtension(file) != ".partial")
+            );
         }
         await File.WriteAllTextAsync(Path.Combine(ListClaimFolders()[0], "0000000099-abc"), "a copy", stop);
         await using StreamCoordServer server = await StreamCoordServer.StartAsync(options, stop);

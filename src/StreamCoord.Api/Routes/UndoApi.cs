@@ -8,9 +8,6 @@ internal static class UndoApi
 {
     public static ApiRoute<UndoList> List(string? kind = null, string? path = null) => new(Get, "/v1/undo", ("kind", kind), ("path", path));
 
-    /// <summary>A list that has the changes of a subject, among others.</summary>
-    public static ApiRoute<UndoList> Of(Subject subject) => List(subject.Kind, subject.Kind == "znode" ? subject.Name : null);
-
     public static ApiRoute<UndoPlan> Plan(string id, string? name = null, string? since = null) =>
         new(Get, $"/v1/undo/{id}", ("as", name), ("since", since));
 

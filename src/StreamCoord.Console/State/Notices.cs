@@ -1,3 +1,4 @@
+using StreamCoord.Api;
 using StreamCoord.Api.Models;
 
 namespace StreamCoord.WebConsole.State;
@@ -9,6 +10,10 @@ internal sealed record Notice(string Text, Subject? Undoable = null)
 {
     /// <summary>The changes that could be undone before. They are not the one that this notice is about.</summary>
     public IReadOnlySet<string> EarlierIds { get; init; } = new HashSet<string>();
+
+    /// <summary>A list that has the changes of a subject, among others.</summary>
+    public static ApiRoute<UndoList> ChangesOf(Subject subject) =>
+        UndoApi.List(subject.Kind, subject.Kind == "znode" ? subject.Name : null);
 }
 
 /// <summary>The notice of one tab. Used only on the circuit's synchronization context.</summary>

@@ -31,7 +31,7 @@ internal static class TopicLookup
         catch (Exception failure) when (failure.IsUnavailable())
         {
             // Orleans appends a stack trace to some messages.
-            string cause = failure.Brief().TrimEnd();
+            string cause = failure.Brief().Split('\n')[0].TrimEnd();
             return TopicReply.Refused(unanswered, $"The node that manages the topic could not be reached: {cause}");
         }
     }

@@ -279,8 +279,8 @@ internal sealed class HttpOperations(SecureSiloFixture fixture)
         GET /v1/tree/children: open
         GET /v1/tree/search: open
         GET /v1/tree/watchers: Describe Cluster
-        GET /v1/tree/subtree: open
-        DELETE /v1/tree/subtree: open
+        GET /v1/tree/subtree?path=/missing: open
+        DELETE /v1/tree/subtree?path=/missing: open
         GET /v1/tree/permissions: open
         GET /v1/tree/history: open
         GET /v1/tree/data: open

@@ -42,8 +42,8 @@ internal sealed class InnerRequests(EndpointDataSource routes)
         return null;
     }
 
-    /// <summary>Replaces the content of <paramref name="body"/> with the response, and returns its status.</summary>
-    public async Task<int> RunAsync(HttpContext outer, InnerRequest request, MemoryStream body, CancellationToken stop)
+    /// <summary>Copies what the request needs of the outer one, whose context serves another client once it has ended.</summary>
+    public static HttpContext Prepare(HttpContext outer, InnerRequest request, CancellationToken stop)
     {
         var context = new DefaultHttpContext { RequestServices = outer.RequestServices, RequestAborted = stop };
         context.Features.Set<IHttpRequestFeature>(
@@ -67,6 +67,12 @@ internal sealed class InnerRequests(EndpointDataSource routes)
         context.Connection.RemoteIpAddress = outer.Connection.RemoteIpAddress;
         context.Request.RouteValues = request.Values;
         context.SetEndpoint(request.Endpoint);
+        return context;
+    }
+
+    /// <summary>Replaces the content of <paramref name="body"/> with the response, and returns its status.</summary>
+    public async Task<int> RunAsync(HttpContext context, MemoryStream body)
+    {
         body.SetLength(0);
         context.Response.Body = body;
         await Pipeline!(context);

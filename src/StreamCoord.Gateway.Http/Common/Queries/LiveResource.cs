@@ -60,7 +60,7 @@ internal sealed class LiveResource(
             Task round = Task.Delay(Interval, time, stop);
             foreach (Part part in parts.Where(part => !running.ContainsKey(part.Index) && part.Pace.IsDue()))
             {
-                running[part.Index] = RunAsync(context, part, stop);
+                running[part.Index] = RunAsync(InnerRequests.Prepare(context, part.Request, stop), part);
             }
             while (running.Count > 0 && await Task.WhenAny([.. running.Values, round]) is Task<(int, bool, ReadOnlyMemory<byte>)> done)
             {
@@ -82,11 +82,11 @@ internal sealed class LiveResource(
         }
     }
 
-    private async Task<(int, bool, ReadOnlyMemory<byte>)> RunAsync(HttpContext context, Part part, CancellationToken stop)
+    private async Task<(int, bool, ReadOnlyMemory<byte>)> RunAsync(HttpContext request, Part part)
     {
         // Leaves the socket thread, and lets the other parts start.
         await Task.Yield();
-        int status = await inner.RunAsync(context, part.Request, part.Body, stop);
+        int status = await inner.RunAsync(request, part.Body);
         return (part.Index, status == StatusCodes.Status200OK, part.Body.GetBuffer().AsMemory(0, (int)part.Body.Length));
     }
 

@@ -77,7 +77,7 @@ internal sealed class Conditions(InnerRequests inner, IClusterFigures? figures =
         InnerRequest request = inner.Find<Comparable>(target)
             ?? throw Invalid($"names '{target}', which is not a route that it can compare");
         using var body = new MemoryStream();
-        int status = await inner.RunAsync(context, request, body, context.RequestAborted);
+        int status = await inner.RunAsync(InnerRequests.Prepare(context, request, context.RequestAborted), body);
         var response = JsonNode.Parse(body.GetBuffer().AsSpan(0, (int)body.Length));
         return status switch
         {

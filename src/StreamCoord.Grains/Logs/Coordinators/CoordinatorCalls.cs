@@ -20,5 +20,5 @@ internal static class CoordinatorCalls
 
     /// <summary>Returns null unless the silo is unreachable. Omits the stack trace that Orleans puts into its message.</summary>
     public static string? Explain(Exception failure) =>
-        failure.IsUnavailable() ? $"The coordinator could not be reached: {failure.Brief()}" : null;
+        failure.IsUnavailable() ? $"The coordinator could not be reached: {failure.Brief().Split('\n')[0]}" : null;
 }
