@@ -30,7 +30,7 @@ public sealed partial class TypedRouteTests
         .. from type in typeof(ApiRoute).Assembly.GetTypes()
         where !type.IsAssignableTo(typeof(ApiRoute))
         from method in type.GetMethods()
-        where method.ReturnType.IsAssignableTo(typeof(ApiRoute))
+        where method.ReturnType.IsAssignableTo(typeof(ApiRoute)) && method is { IsGenericMethod: false, IsSpecialName: false }
         from instance in Instances.Where(type.IsInstanceOfType).DefaultIfEmpty()
         let route = Call(method, instance)
         select new Sample(method, route.GetType().GetMethod(nameof(PagedRoute<>.With)) is { } paging ? Call(paging, route) : route),
