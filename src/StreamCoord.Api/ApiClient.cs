@@ -150,6 +150,11 @@ public class ApiClient(Uri address, HttpMessageHandler handler) : IDisposable
     /// <summary>Sends a request and waits for the response headers.</summary>
     protected virtual async Task<HttpResponseMessage> AskAsync(HttpRequestMessage request, CancellationToken cancellationToken)
     {
+        if (request.RequestUri is { IsAbsoluteUri: false } relative)
+        {
+            // Uri drops a final %20 from a URL that has other escapes, which would name another object. A fragment is never sent.
+            request.RequestUri = new Uri($"{relative.OriginalString}#", UriKind.Relative);
+        }
         try
         {
             return await _http.SendAsync(request, HttpCompletionOption.ResponseHeadersRead, cancellationToken);

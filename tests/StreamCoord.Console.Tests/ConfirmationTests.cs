@@ -225,6 +225,8 @@ public sealed class ConfirmationTests(SampleCluster sample)
 
         await tab.ShowsAsync("'version' was 1, and is now 2");
         await tab.ShowsAsync("the subject up to version 2");
+        await Expect(tab.Field("to confirm")).ToBeEmptyAsync();
+        await tab.TypeAsync(("to confirm", "raced-value"));
         await tab.SubmitTwiceAsync("Delete subject");
     }
 
@@ -283,7 +285,11 @@ public sealed class ConfirmationTests(SampleCluster sample)
         Assert.Equal(theirs, await ReadAsync());
         if (!race.LosesDialog)
         {
+            await Expect(tab.Control(race.Action)).ToBeEnabledAsync();
             await Expect(tab.Page.Locator("dialog [aria-busy]")).ToHaveCountAsync(0);
+            await tab.TypeAsync([
+                .. race.Fields.Where(field => field.Label == "to confirm").Select(field => (field.Label, Named(field.Text))),
+            ]);
             await tab.SubmitTwiceAsync(race.Action);
             await Poll.ForAsync(ReadAsync, mine => mine != theirs || race.LeavesNoTrace);
         }

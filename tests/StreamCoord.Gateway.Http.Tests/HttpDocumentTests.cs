@@ -154,6 +154,33 @@ public sealed class HttpDocumentTests
             the index is being built, and if keys have a schema: the topic has a key subject, a key that it has read has a schema,
             or `key_format` is `schema`. Use that format if only some keys have a schema, and the topic has no key subject.
 
+            ## Change only what you saw
+
+            Any request can depend on earlier responses. The header `StreamCoord-If` is a JSON object that maps up to four routes
+            to members that their responses must still have:
+
+                curl -X DELETE -H 'StreamCoord-If: {"/v1/groups/billing":{"topics":["orders"]}}' localhost:8080/v1/groups/billing
+
+            If one differs, or its route answers 404, nothing is changed. The response is then 412 `CONDITION_FAILED`, and says what
+            differs. You need the rights for those routes, which are the ones that `/v1/live` takes, and `/v1/tier/unexplained`.
+
+            A missing member equals `null`. To name rows of a list, give objects whose last member is compared, and whose other
+            members select the row, as in `{"items":[{"name":"share.delivery.count.limit","value":"5"}]}`.
+
+            The silo compares just before it makes the change, so another client can come between the two for some milliseconds.
+            These members leave no such gap:
+
+            | Members | For |
+            |---|---|
+            | `topic_id` of `/v1/topics/{topic}/usage` | Deleting a topic or its records, and adding partitions |
+            | `czxid` and `version` in `stat` of `/v1/tree/znode`, with `path` in `summary` | Creating, setting and deleting znodes |
+            | `aversion` in that `stat` | Setting an ACL |
+            | `last_zxid` of `/v1/tree/subtree` | Deleting that subtree |
+
+            A queue can get jobs all the time, so a count of its jobs or dead letters returns a `cutoff` instead. A purge, a redrive
+            or a run that passes it leaves alone whatever has arrived since. It gets 412 if the jobs' topic was created again, or
+            if the queue has been reset to older jobs.
+
             ## REST Proxy v2
 
             The content type is `application/vnd.kafka.v2+json`; records use `application/vnd.kafka.binary.v2+json` (base64) or

@@ -13,9 +13,13 @@ internal sealed record Seen(ApiRoute Source, JsonObject Members)
     public static Seen? Topic(TopicUsage? usage) =>
         usage?.TopicId is { } id ? new(TopicApi.Usage(usage.Name), new() { ["topic_id"] = id }) : null;
 
-    /// <summary>The topic, and whether its deletion can be undone.</summary>
+    /// <summary>The topic, whether its deletion can be undone, and if not, the number of its records.</summary>
     public static Seen? TopicToDelete(TopicUsage? usage) =>
-        usage?.TopicId is { } id ? new(TopicApi.Usage(usage.Name), new() { ["topic_id"] = id, ["undo_ms"] = usage.UndoMs }) : null;
+        Topic(usage)?.And("undo_ms", usage!.UndoMs) is var seen && usage is { UndoMs: 0, Records: { } records }
+            ? seen?.And("records", records)
+            : seen;
+
+    public static Seen? TopicToGrow(TopicUsage? usage) => Topic(usage)?.And("growth_warning", usage!.GrowthWarning);
 
     /// <summary>The znode, in any version.</summary>
     public static Seen ZNode(ZNodeDetail znode) => ZNode(znode, new() { ["czxid"] = znode.Stat.Czxid });
@@ -104,6 +108,12 @@ internal sealed record Seen(ApiRoute Source, JsonObject Members)
 
     public static Seen Undo(ApiRoute source, UndoPlan plan) =>
         new(source, new() { ["name"] = plan.Name, ["overwrites"] = plan.Overwrites });
+
+    private Seen And(string name, JsonNode? value)
+    {
+        Members[name] = value;
+        return this;
+    }
 
     private static Seen ZNode(ZNodeDetail znode, JsonObject stat) =>
         new(

@@ -12,9 +12,20 @@ internal static class EachName
     public static CommandLine.CommandAction Run(Argument<string[]> names, Func<Invocation, string, Task> action) =>
         async call =>
         {
-            foreach (string name in call.Value(names).Distinct())
+            string[] all = [.. call.Value(names).Distinct()];
+            foreach ((int done, string name) in all.Index())
             {
-                await action(call, name);
+                try
+                {
+                    await action(call, name);
+                }
+                catch (CliException failure) when (all.Length > 1)
+                {
+                    throw new CliException(
+                        failure.ExitCode,
+                        $"{name}: {failure.Message}\nThe command stopped there, after {done} of {all.Length} names."
+                    );
+                }
             }
             return ExitCodes.Done;
         };

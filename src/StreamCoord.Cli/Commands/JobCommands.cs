@@ -142,8 +142,10 @@ internal static class JobCommands
         {
             throw new CliException(ExitCodes.Usage, "Give the ids of the jobs. 'streamcoord queues purge' removes all.");
         }
-        await LossConfirmation.RequireAsync(call, $"This removes {Counted.Of(IdsOf(call).Length, "job")} for good.");
-        return await ChangeAsync(call, SelectionOf(call), QueueApi.PurgeJobs, count => $"Cancelled {Counted.Of(count, "job")}.");
+        JobSelection? confirmed = await ConfirmAsync(call, isDead: false, isFinal: true, count =>
+            $"This removes {Counted.Of(count, "job")} for good."
+        );
+        return await ChangeAsync(call, confirmed!, QueueApi.PurgeJobs, count => $"Cancelled {Counted.Of(count, "job")}.");
     }
 
     private static async Task<int> PurgeAsync(Invocation call, bool isDead)
@@ -184,9 +186,8 @@ internal static class JobCommands
             return selection;
         }
         string group = call.Value(Group);
-        JobCount found = selection.Ids is { } ids
-            ? new(ids.Count)
-            : await call.SendAsync(isDead ? QueueApi.CountLetters(group, selection.Reason) : QueueApi.CountJobs(group));
+        JobCount found = await call.SendAsync(isDead ? QueueApi.CountLetters(group, selection.Reason) : QueueApi.CountJobs(group));
+        found = selection.Ids is { } ids ? found with { Count = ids.Count } : found;
         if (call.Value(DryRun))
         {
             call.Print(new JobCount(found.Count), warning(found.Count));

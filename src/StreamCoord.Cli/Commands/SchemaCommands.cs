@@ -145,11 +145,14 @@ internal static class SchemaCommands
     {
         (string name, int? version) = (call.Value(Name), call.Value(OnlyVersion));
         string what = $"{(version is null ? "" : $"version {version} of ")}subject '{name}'";
+        SchemaDetail? shown =
+            call.Value(Permanent) && LossConfirmation.WouldAsk(call) ? await call.FindAsync(SubjectOf(call).Describe()) : null;
+        Seen? seen = shown is null ? null : Seen.Schema(shown, shown.Versions.FirstOrDefault(each => each.Number == version));
         if (call.Value(Permanent))
         {
             await LossConfirmation.RequireAsync(call, $"This permanently deletes {what}. Its records may become unreadable.");
         }
-        await SubjectOf(call).DeleteAsync(version, call.Value(Permanent));
+        await call.SendAsync(SubjectOf(call).Remove(version, call.Value(Permanent)).If(seen));
         call.Print(new JsonObject { ["deleted"] = name, ["version"] = version }, $"Deleted {what}.");
         return ExitCodes.Done;
     }

@@ -155,7 +155,10 @@ internal static class TopicCommands
         }
         if (call.Value(Partitions) is { } partitions)
         {
-            await call.SendAsync(v3 => v3.GrowTopic(topic).If(Seen.Topic(usage)), ApiClient.Json(new PartitionCountBody(partitions)));
+            await call.SendAsync(
+                v3 => v3.GrowTopic(topic).If(changes is [] ? Seen.TopicToGrow(usage) : Seen.Topic(usage)),
+                ApiClient.Json(new PartitionCountBody(partitions))
+            );
         }
         call.Print(await TopicListCommands.DescribeAsync(call, topic), $"Altered topic {topic}.");
         await ExplainProtectionAsync(call, topic, changes);
@@ -245,7 +248,14 @@ internal static class TopicCommands
         );
 
     private static string WarningOf(Invocation call, TopicUsage usage) =>
-        string.Join(call.Out.NewLine, usage.DescribeDeletion().Select(ForeignText.OneLine));
+        string.Join(
+            call.Out.NewLine,
+            usage
+                .DescribeDeletion()
+                .Prepend(call.Value(Named).Length > 1 ? $"Topic {usage.Name}:" : null)
+                .OfType<string>()
+                .Select(ForeignText.OneLine)
+        );
 
     private static async Task<int> DeleteRecordsAsync(Invocation call)
     {

@@ -4,11 +4,16 @@ const root = document.documentElement;
 
 // Connection. All state is in the URL, so a reload restores the page from any silo.
 
+let draft;
+app.addEventListener('input', ({ target }) => { draft = target.matches('textarea') ? target : draft; });
+app.addEventListener('close', () => { draft = null; }, true);
+
 function reloadWhenBack() {
   document.getElementById('offline').hidden = false;
   setTimeout(async () => {
     const response = await fetch('icon.svg', { cache: 'no-store', signal: AbortSignal.timeout(3000) }).catch(() => null);
-    response?.ok ? location.reload() : reloadWhenBack();
+    // A reload would discard what a person has typed.
+    response?.ok && !draft?.isConnected ? location.reload() : reloadWhenBack();
   }, 1000);
 }
 
@@ -37,7 +42,10 @@ Blazor.start({
 let updatedAt = performance.now();
 let lastFocused;
 let lastCurrent = null;
+// The action that was submitted since the last render.
+let unanswered;
 new MutationObserver(changes => {
+  unanswered = undefined;
   if (changes.some(change => change.attributeName === 'data-rounds')) {
     updatedAt = performance.now();
   }
@@ -67,7 +75,7 @@ setInterval(() => {
   app.querySelector('.age')?.toggleAttribute('data-stale', seconds > staleSeconds);
 }, 1000);
 
-// The second click of a double click would repeat the action, or hit whatever has appeared under the pointer.
+// The second click of a double click, or a key that is held, would repeat the action or hit whatever has appeared since.
 
 window.addEventListener('click', event => {
   if (event.detail > 1 && event.target.closest('button')) {
@@ -76,10 +84,26 @@ window.addEventListener('click', event => {
   }
 }, true);
 
+window.addEventListener('keydown', event => {
+  if (event.repeat && event.key === 'Enter' && !event.target.matches('textarea')) {
+    event.preventDefault();
+  }
+}, true);
+
 // A reload never sends an action again. But it loses the answer to one that is running, and the person must learn that.
 
+window.addEventListener('submit', event => {
+  // Without a connection, the browser would submit the form itself, and leave the page.
+  if (!event.target.hasAttribute('action')) {
+    event.preventDefault();
+  }
+  if (event.target.matches('.stack:not([action])') && document.getElementById('offline').hidden) {
+    unanswered = event.submitter?.textContent.trim();
+  }
+});
+
 window.addEventListener('pagehide', () => {
-  sessionStorage.interrupted = app.querySelector('[data-running]')?.dataset.running ?? '';
+  sessionStorage.interrupted = app.querySelector('[data-running]')?.dataset.running ?? unanswered ?? '';
 });
 
 // Buttons with data-action.

@@ -86,6 +86,11 @@ internal sealed class RecordDraft
             return value is null ? new(name) : new(name, ValueBase64: BytesText.Raw(value));
         }
         ConfigBody typed = Format.ParsePairs(line)[0];
-        return new(typed.Name!, typed.Value);
+        // A header that was shown in hex is still read as hex.
+        return
+            typed.Value is ['0', 'x', .. var digits]
+            && _original?.Headers.Any(header => header.Name == typed.Name && header.Value is { } bytes && !BytesText.IsText(bytes)) == true
+            ? new(typed.Name!, ValueBase64: Convert.FromHexString(digits))
+            : new(typed.Name!, typed.Value);
     }
 }

@@ -14,9 +14,6 @@ internal static class JobBodies
         JobSelection selection = await JsonBody.ReadAsync<JobSelection>(context);
         return selection switch
         {
-            { Ids: not null, Cutoff: not null } => throw new RequestException(
-                GatewayErrors.InvalidRequest("Leave out 'cutoff' with 'ids'.")
-            ),
             { Ids: { Count: > 0 and <= IdsMax }, Reason: null, All: false } or { Ids: null, Reason: null, All: true } => selection,
             { Ids: null, Reason.Length: > 0, All: false } when hasReasons => selection,
             _ => throw new RequestException(

@@ -18,14 +18,15 @@ internal sealed class UnfinishedJobsResource(IGrainFactory grains, IQueueOperati
         };
         return await context
             .Create<JobPages>()
-            .ListAsync(context, RequestParameters.Group(context), await FindPartitionsAsync(context), states, (job, _) => job);
+            .ListAsync(context, RequestParameters.Group(context), (await FindStartsAsync(context)).Keys, states, (job, _) => job);
     }
 
     public async Task<JobCount> CountAsync(HttpContext context)
     {
         bool isWaiting = RequestParameters.Choice(context, "state", "unheld", "waiting") == "waiting";
         // The ends come first, so that every job below them is counted.
-        string cutoff = JobCutoff.Write(await JobCutoff.TakeAsync(grains, await FindPartitionsAsync(context)));
+        OrderedDictionary<SharePartitionId, long> starts = await FindStartsAsync(context);
+        string cutoff = JobCutoff.Write(await JobCutoff.TakeAsync(grains, [.. starts.Keys]), starts);
         QueueFigures figures = (await context.Create<QueueResource>().GetAsync(context)).Queue.Figures
             ?? throw new RequestException(
                 GatewayErrors.Unavailable("The jobs cannot be counted, because a partition is unavailable. Try again.")
@@ -36,28 +37,30 @@ internal sealed class UnfinishedJobsResource(IGrainFactory grains, IQueueOperati
     public async Task<JobOutcome> ChangeAsync(HttpContext context, JobAction action)
     {
         JobSelection selection = await JobBodies.ReadSelectionAsync(context, hasReasons: false);
-        SharePartitionId[] partitions = await FindPartitionsAsync(context);
+        OrderedDictionary<SharePartitionId, long> starts = await FindStartsAsync(context);
+        SharePartitionId[] partitions = [.. starts.Keys];
         return JobBodies.OutcomeOf(
             await operations.ChangeJobsAsync(
                 RequestParameters.Group(context),
                 partitions,
                 action,
                 selection.Ids,
-                JobCutoff.Read(selection.Cutoff, partitions)
+                JobCutoff.Read(selection.Cutoff, partitions, starts)
             )
         );
     }
 
-    private async Task<SharePartitionId[]> FindPartitionsAsync(HttpContext context)
+    private async Task<OrderedDictionary<SharePartitionId, long>> FindStartsAsync(HttpContext context)
     {
-        SharePartitionId[] partitions =
-        [
-            .. (await QueueResource.RequireAsync(grains, RequestParameters.Group(context))).Partitions.Select(each => each.Partition),
-        ];
-        foreach (string topic in partitions.Select(partition => partition.Topic).Distinct())
+        OrderedDictionary<SharePartitionId, long> starts = new(
+            (await QueueResource.RequireAsync(grains, RequestParameters.Group(context))).Partitions.Select(each =>
+                KeyValuePair.Create(each.Partition, each.Start)
+            )
+        );
+        foreach (string topic in starts.Keys.Select(partition => partition.Topic).Distinct())
         {
             context.RequireTopic(AclOperation.Read, topic);
         }
-        return partitions;
+        return starts;
     }
 }

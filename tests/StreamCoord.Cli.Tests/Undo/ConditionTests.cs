@@ -82,6 +82,41 @@ public sealed class ConditionTests(UndoSite fixture) : IClassFixture<UndoSite>
         Assert.Contains("late", await Site.RunAsync("queues take askers asked-jobs"), StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("queues purge NAME", "queues reset NAME NAME --to earliest --yes", "The queue was reset")]
+    [InlineData("queues cancel NAME NAME:0:1", "topics delete NAME --yes", "The jobs' topic was deleted")]
+    public async Task JobsAtTheSameOffsets_AreNotTakenForThoseThatWereConfirmed(string command, string change, string refusal)
+    {
+        string name = $"moved-{command.Length}";
+        await Site.RunAsync($"queues create {name} --topic {name}");
+        await Site.RunAsync($"produce {name}", "finished");
+        await Site.RunAsync($"queues purge {name} --yes");
+        await Site.RunAsync($"produce {name}", "confirmed");
+
+        ToolResult result = await AnswerAsync(command.Replace("NAME", name), async () =>
+        {
+            await Site.RunAsync(change.Replace("NAME", name));
+            await Site.RunAsync($"produce {name}", "other\nother");
+            await Site.RunAsync($"queues take {name} {name}");
+        });
+
+        Assert.Contains(refusal, result.Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
+    public async Task ANameThatEndsInASpace_IsNotTakenForItsNeighbor()
+    {
+        await RunAsync("create", "/é");
+        await RunAsync("create", "/é ");
+
+        await RunAsync("delete", "/é ");
+
+        await RunAsync("get", "/é");
+
+        async Task RunAsync(string command, string path) =>
+            (await Tool.RunAsync(["znodes", command, path, "--url", $"{Site.Server.HttpAddress}"])).Done();
+    }
+
     // The tool waits for a key on a thread of its own.
     private Task<ToolResult> AnswerAsync(string command, Func<Task> meanwhile) => Tool.AnswerAsync(Site.Server.HttpAddress, command, () =>
         {
