@@ -186,8 +186,10 @@ internal static class JobCommands
             return selection;
         }
         string group = call.Value(Group);
-        JobCount found = await call.SendAsync(isDead ? QueueApi.CountLetters(group, selection.Reason) : QueueApi.CountJobs(group));
-        found = selection.Ids is { } ids ? found with { Count = ids.Count } : found;
+        ApiRoute<JobCount> count = isDead ? QueueApi.CountLetters(group, selection.Reason) : QueueApi.CountJobs(group);
+        JobCount found = selection.Ids is { } ids
+            ? new(ids.Count) { Cutoff = LossConfirmation.WouldAsk(call) ? (await call.FindAsync(count))?.Cutoff : null }
+            : await call.SendAsync(count);
         if (call.Value(DryRun))
         {
             call.Print(new JobCount(found.Count), warning(found.Count));
