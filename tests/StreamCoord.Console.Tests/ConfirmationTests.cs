@@ -1,4 +1,7 @@
 using StreamCoord.Api;
+using StreamCoord.Client;
+using StreamCoord.Client.Recipes;
+using StreamCoord.Server;
 using StreamCoord.TestSupport;
 using StreamCoord.WebConsole.Tests.Browsing;
 
@@ -167,6 +170,47 @@ public sealed class ConfirmationTests(SampleCluster sample)
             Fields = [("existing user", "NAME"), ("Password", "mine")],
             LeavesNoTrace = true,
         },
+        ["user"] = new("users set NAME < theirs", "access?tab=users", "Delete", "users delete NAME", "is gone", "users list")
+        {
+            Fields = [("to confirm", "NAME")],
+            IsAlone = true,
+            LosesDialog = true,
+        },
+        ["subscription"] = new(
+            "clients subscribe NAME --metrics a",
+            "clients?tab=subscriptions",
+            "Delete",
+            "clients subscribe NAME --metrics b",
+            "'metrics' was",
+            "clients subscriptions"
+        )
+        {
+            IsAlone = true,
+        },
+        ["setting"] = new(
+            "queues create NAME --topic NAME",
+            "queue?name=NAME&tab=configuration",
+            "Change",
+            "queues config NAME --set share.delivery.count.limit=7",
+            "'value' was",
+            "queues config NAME"
+        )
+        {
+            Row = "share.delivery.count.limit",
+            Fields = [("share.delivery.count.limit", "9")],
+        },
+        ["mirror"] = new(
+            "mirror create NAME --kafka KAFKA --topic invoices",
+            "mirrors",
+            "Fail over",
+            "mirror pause NAME",
+            "'state' was",
+            "mirror status NAME"
+        )
+        {
+            Fields = [("to confirm", "NAME")],
+            IsAlone = true,
+        },
     };
 
     public static TheoryData<string> Names => [.. Races.Keys.Except(["edit"])];
@@ -267,17 +311,76 @@ public sealed class ConfirmationTests(SampleCluster sample)
         Assert.NotEmpty(await sample.RunAsync(proof));
     }
 
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task ASessionThatTakesALockDuringTheQuestion_IsNotExpired()
+    {
+        await using ZNodeSession session = await sample.Server.Client.OpenSessionAsync(cancellationToken: Stop);
+        await using Tab tab = await sample.OpenAsync($"session?name={session.Id}");
+        await tab.OpenDialogAsync("Expire session");
+        await tab.TypeAsync(("to confirm", $"{session.Id}"));
+
+        await new DistributedLock(session, "/raced-lock", "late").AcquireAsync(Stop);
+        await tab.Control("Expire session").DblClickAsync();
+
+        await tab.ShowsAsync("'ephemerals' was 0, and is now 1");
+        Assert.NotNull(await session.ExistsAsync("/raced-lock", cancellationToken: Stop));
+    }
+
+    /// <summary>These actions name all that they change, so another client's change cannot widen them.</summary>
+    [Fact, RunsIn(TestTier.Soak)]
+    public async Task AnExactAction_HappensOnce_AndLeavesAnotherClientsObjectAlone()
+    {
+        await using StreamCoordServer server = await StreamCoordServer.StartAsync(cancellationToken: Stop);
+        await using Tab tab = await sample.OpenAsync("topics", server.HttpAddress);
+
+        await ActAsync("topics", "Create topic", "topics create theirs", ("Name", "mine"));
+        await ActAsync("access?tab=roles", "Assign a role", "roles assign crew theirs", ("Role", "crew"), ("User", "mine"));
+        await ActAsync("access?tab=roles", "Revoke", "roles assign crew earlier");
+        await ActAsync("access?tab=acls", "Create ACL", "", ("Principal", "User:mine"), ("Resource name", "mine"));
+        await ActAsync(
+            "access?tab=acls",
+            "Delete",
+            "acls add --principal mine --operation write --topic mine",
+            ("to confirm", "User:mine")
+        );
+        await ActAsync(
+            "access?tab=quotas",
+            "Set a quota",
+            "quotas set --principal mine consumer_byte_rate=7",
+            ("User", "mine"),
+            ("Limit", "1kB")
+        );
+
+        Assert.Equal("mine\ntheirs\n", await sample.RunAsync("topics list", server.HttpAddress));
+        Assert.Matches("crew.*earlier, ?theirs", await sample.RunAsync("roles list", server.HttpAddress));
+        Assert.Matches("(?is)^(?!.*read).*write", await sample.RunAsync("acls list", server.HttpAddress));
+        Assert.Matches("(?=.*consumer_byte_rate=7)(?=.*producer_byte_rate=1000)", await sample.RunAsync("quotas list", server.HttpAddress));
+
+        async Task ActAsync(string page, string action, string interference, params (string, string)[] fields)
+        {
+            await tab.GoAsync(page);
+            await tab.OpenDialogAsync(action);
+            await tab.TypeAsync(fields);
+            await sample.RunAsync(interference, server.HttpAddress);
+            await tab.SubmitTwiceAsync(action);
+            await Expect(tab.Page.Locator(".notice")).ToHaveCountAsync(0);
+        }
+    }
+
     private async Task RunAsync(string name)
     {
         Race race = Races[name];
-        await sample.RunAsync(Named(race.Setup));
-        await using Tab tab = await sample.OpenAsync(Named(race.Page));
-        await tab.OpenDialogAsync(race.Action);
+        await using StreamCoordServer? own = race.IsAlone ? await StreamCoordServer.StartAsync(cancellationToken: Stop) : null;
+        Uri server = (own ?? sample.Server).HttpAddress;
+        await sample.RunAsync(Named(race.Setup).Replace("KAFKA", sample.Server.BootstrapServers, StringComparison.Ordinal), server);
+        await using Tab tab = await sample.OpenAsync(Named(race.Page), server);
+        await (race.Row is null ? tab.Control(race.Action) : tab.Page.Locator($"tr:has(td:text-is('{race.Row}')) button")).ClickAsync();
+        await Expect(tab.Page.Locator("dialog[open]")).ToBeVisibleAsync();
         await Expect(tab.Control(race.Action)).ToBeEnabledAsync();
         await tab.ShowsAsync(race.Question);
         await tab.TypeAsync([.. race.Fields.Select(field => (field.Label, Named(field.Text)))]);
 
-        await sample.RunAsync(Named(race.Interference));
+        await sample.RunAsync(Named(race.Interference), server);
         string theirs = await ReadAsync();
         await tab.Control(race.Action).DblClickAsync();
 
@@ -296,8 +399,7 @@ public sealed class ConfirmationTests(SampleCluster sample)
 
         string Named(string text) => text.Replace("NAME", $"raced-{name}", StringComparison.Ordinal);
 
-        async Task<string> ReadAsync() =>
-            (await Cli.Tests.Tool.RunAsync([.. Named(race.State).Split(' '), "--url", $"{sample.Server.HttpAddress}"])).Out;
+        async Task<string> ReadAsync() => (await Cli.Tests.Tool.RunAsync([.. Named(race.State).Split(' '), "--url", $"{server}"])).Out;
     }
 
     /// <param name="Setup">The commands that create the object.</param>
@@ -309,6 +411,12 @@ public sealed class ConfirmationTests(SampleCluster sample)
     private sealed record Race(string Setup, string Page, string Action, string Interference, string Difference, string State)
     {
         public (string Label, string Text)[] Fields { get; init; } = [];
+
+        /// <summary>The first cell of the row whose dialog is meant, if it is not the first.</summary>
+        public string? Row { get; init; }
+
+        /// <summary>Other tests would see the object, so it needs a server of its own.</summary>
+        public bool IsAlone { get; init; }
 
         public string Question { get; init; } = "";
 

@@ -1,5 +1,6 @@
 using System.CommandLine;
 using System.Net;
+using System.Text.Json.Nodes;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Arguments;
@@ -215,28 +216,43 @@ internal static class QueueCommands
     private static async Task<int> ResetAsync(Invocation call)
     {
         string to = call.TimeOf(call.Value(To)!);
-        if (to != "earliest" && await TryDescribeAsync(call, call.Value(Group)) is { Figures: null or { Depth: > 0 } } queue)
+        QueueSummary? queue = to == "earliest" ? null : await TryDescribeAsync(call, call.Value(Group));
+        if (queue is { Figures: null or { Depth: > 0 } })
         {
             await LossConfirmation.AskAsync(
                 call,
                 $"The group has {Amount(queue.Figures?.Depth, "unfinished job")}. It will skip those before the new start."
             );
         }
-        return await ChangeAsync(call, QueueApi.Reset(call.Value(Group), call.Value(Topic), to), "Reset the group.");
+        return await ChangeAsync(
+            call,
+            QueueApi.Reset(call.Value(Group), call.Value(Topic), to).If(SeenOf(call, queue)),
+            "Reset the group."
+        );
     }
 
     private static async Task DeleteAsync(Invocation call, string name)
     {
-        if (await TryDescribeAsync(call, name) is ({ Figures: null or { Depth: > 0 } } or { Dead: > 0 }) and var queue)
+        QueueSummary? queue = await TryDescribeAsync(call, name);
+        if (queue is { Figures: null or { Depth: > 0 } } or { Dead: > 0 })
         {
             await LossConfirmation.AskAsync(
                 call,
                 $"Deleting '{name}' forgets {Amount(queue.Figures?.Depth, "unfinished job")} and {Amount(queue.Dead ?? 0, "dead letter")}."
             );
         }
-        await call.SendAsync(QueueApi.Remove(name));
+        await call.SendAsync(QueueApi.Remove(name).If(SeenOf(call, queue)));
         call.Print(new { Group = name }, $"Deleted the group {name}.");
     }
+
+    // A person agrees to give up this many jobs. A script is not asked, so its producers can keep running.
+    private static Seen? SeenOf(Invocation call, QueueSummary? queue) =>
+        queue?.Figures is { } figures && LossConfirmation.WouldAsk(call)
+            ? new(
+                QueueApi.Describe(queue.Name),
+                new() { ["queue"] = new JsonObject { ["figures"] = new JsonObject { ["depth"] = figures.Depth } } }
+            )
+            : null;
 
     private static string Amount(long? count, string noun) => count is null ? $"an unknown number of {noun}s" : Counted.Of(count, noun);
 

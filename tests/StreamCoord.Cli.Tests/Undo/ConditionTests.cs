@@ -85,7 +85,9 @@ public sealed class ConditionTests(UndoSite fixture) : IClassFixture<UndoSite>
     [Theory]
     [InlineData("queues purge NAME", "queues reset NAME NAME --to earliest --yes", "The queue was reset")]
     [InlineData("queues cancel NAME NAME:0:1", "topics delete NAME --yes", "The jobs' topic was deleted")]
-    public async Task JobsAtTheSameOffsets_AreNotTakenForThoseThatWereConfirmed(string command, string change, string refusal)
+    [InlineData("queues reset NAME NAME --to latest", "topics list", "'depth' was 1")]
+    [InlineData("queues delete NAME", "topics list", "'depth' was 1")]
+    public async Task OtherJobs_AreNotTakenForThoseThatWereConfirmed(string command, string change, string refusal)
     {
         string name = $"moved-{command.Length}";
         await Site.RunAsync($"queues create {name} --topic {name}");

@@ -71,13 +71,16 @@ public sealed class SampleCluster : IAsyncLifetime
     }
 
     /// <summary>Runs the tool's commands, separated by semicolons, and returns the last output. Input follows a '&lt;'.</summary>
-    public async Task<string> RunAsync(string commands)
+    public async Task<string> RunAsync(string commands, Uri? server = null)
     {
         string output = "";
         foreach (string[] command in commands.Split("; ", StringSplitOptions.RemoveEmptyEntries).Select(each => each.Split(" < ")))
         {
             output = (
-                await Tool.RunAsync([.. command[0].Split(' '), "--url", $"{Server.HttpAddress}"], command.ElementAtOrDefault(1) ?? "")
+                await Tool.RunAsync(
+                    [.. command[0].Split(' '), "--url", $"{server ?? Server.HttpAddress}"],
+                    command.ElementAtOrDefault(1) ?? ""
+                )
             )
                 .Done()
                 .Out;
