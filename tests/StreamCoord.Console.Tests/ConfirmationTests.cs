@@ -12,6 +12,9 @@ public sealed class ConfirmationTests(SampleCluster sample)
 {
     private const string Recreated = "It was deleted and created again.";
     private const string NewTopic = "topics delete NAME --yes; topics create NAME; produce NAME < other";
+
+    // A page's offsets can be a second older than a record, but never older than a change of the topic.
+    private const string MeasuredTopic = "produce NAME < mine; topics alter NAME -c segment.ms=1h";
     private const string NewZNode = "znodes delete /NAME; znodes create /NAME other";
 
     // In the commands and the texts, NAME stands for a name that only this case uses.
@@ -83,7 +86,7 @@ public sealed class ConfirmationTests(SampleCluster sample)
         },
         ["grow"] = new("topics create NAME", "topic?name=NAME", "Add partitions", NewTopic, Recreated, "topics offsets NAME"),
         ["trim"] = new(
-            "produce NAME < mine",
+            MeasuredTopic,
             "topic?name=NAME&tab=partitions",
             "Delete records",
             NewTopic,
@@ -93,7 +96,7 @@ public sealed class ConfirmationTests(SampleCluster sample)
         {
             Fields = [("to confirm", "NAME")],
         },
-        ["copy"] = new("produce NAME < mine", "topic?name=NAME&tab=partitions", "Copy records", NewTopic, Recreated, "topics offsets NAME")
+        ["copy"] = new(MeasuredTopic, "topic?name=NAME&tab=partitions", "Copy records", NewTopic, Recreated, "topics offsets NAME")
         {
             Fields = [("To topic", "NAME")],
         },
