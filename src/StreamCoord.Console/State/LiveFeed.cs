@@ -26,7 +26,7 @@ internal sealed class LiveFeed(Visit visit) : IDisposable
     // The open dialogs. A person confirms what the page shows, so nothing changes behind a dialog, except once after a refusal.
     private int _holds;
 
-    // Set while all parts are updated once, although the page stands still.
+    // Set during a single update of all parts, which also runs while updates are paused.
     private TaskCompletionSource? _refreshed;
 
     /// <summary>Raised after each round of updates, and when the state changes.</summary>

@@ -77,7 +77,7 @@ internal sealed partial class ZNodeSection(Target target, IReadOnlyList<string> 
     {
         await RequireAllowedAsync(name);
         string?[] details = [wanted.Data is null ? null : $"data: {Show(wanted)}", wanted.Acl is null ? null : $"acl: {Show(wanted.Acl)}"];
-        // Without authorization, nobody can create children below an ACL that does not allow it. So that part of the ACL comes last.
+        // Without authorization, there is no super user to bypass an ACL. The ACL therefore allows children until the run ends.
         IReadOnlyList<string>? acl =
             wanted.Acl is not null && await ForbidsChildrenAsync(name, wanted.Acl) ? [.. wanted.Acl, ForChildren] : wanted.Acl;
         return new(StepKind.Create, [.. details.OfType<string>()], async () =>
