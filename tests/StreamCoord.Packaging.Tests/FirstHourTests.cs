@@ -15,22 +15,28 @@ public sealed partial class FirstHourTests(PackageFeed feed)
     {
         string readme = await File.ReadAllTextAsync(RepositoryFiles.PathOf("README.md"), TestContext.Current.CancellationToken);
         string[] blocks = [.. CodeBlock().Matches(readme).Select(block => block.Value)];
+        var (commands, tool, http, clients, pathInPowerShell) = (blocks[0], blocks[1], blocks[2], blocks[3], blocks[4]);
+        clients = clients.Replace("zkCli.sh", ZkCli);
         await using var clone = new InstalledTool();
         await clone.Shell.RunAsync("git", "clone", feed.Origin, ".");
 
         // With the user's own cache of packages.
-        await clone.StartAsync("sh", "-c", $"unset NUGET_PACKAGES; exec {blocks[0].Split('\n')[0]}");
-        string printed = await clone.RunScriptAsync($"alias zkCli.sh='{ZkCli}'\n{blocks[1]}");
-        Assert.Matches(@"(?s)hello\n.*greetings\]", printed);
+        await clone.StartAsync("sh", "-c", $"unset NUGET_PACKAGES; exec {commands.Split('\n')[0]}");
+        Assert.Matches(@"(?s)hello\n.*blue", await clone.RunScriptAsync(tool));
+        Assert.Matches(@"(?s)""value"":""buy tea"".*""text"":""large""", await clone.RunScriptAsync(http));
+        Assert.Matches(@"(?s)hello\n.*greetings, notes\]", await clone.RunScriptAsync(clients));
 
         await clone.RunScriptAsync("docs/site/build.sh");
         string index = await clone.RunScriptAsync("cat artifacts/site/index.json");
         Assert.All(["docs/concepts.html", "api/StreamCoord.Client.Producer.html"], page => Assert.Contains(page, index));
 
-        // Last, because it skips the test without PowerShell. The third block replaces the first line of the second.
-        await clone.RunPowerShellAsync(blocks[0].Split('#')[0] + "--help");
-        string steps = blocks[2] + blocks[1][blocks[1].IndexOf('\n', StringComparison.Ordinal)..];
-        Assert.Matches(@"(?s)hello\nhello\n.*greetings\]", await clone.RunPowerShellAsync(steps.Replace("zkCli.sh", ZkCli)));
+        // Last, because it skips the test without PowerShell. The steps run again, so their znodes need other names.
+        await clone.RunPowerShellAsync(commands.Split('#')[0] + "--help");
+        string steps = pathInPowerShell + tool[tool.IndexOf('\n', StringComparison.Ordinal)..] + http + clients;
+        Assert.Matches(
+            @"(?s)blue.*""text"":""large"".*hello\nhello\n.*greetings, notes\]",
+            await clone.RunPowerShellAsync(steps.Replace("/color", "/shade").Replace("/size", "/width"))
+        );
     }
 
     [GeneratedRegex("(^    .+\n)+", RegexOptions.Multiline)]
