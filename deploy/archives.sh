@@ -16,6 +16,7 @@ trap 'rm -rf "$stage"' EXIT
 mkdir -p "$output"
 
 for platform; do
+    echo "Building the archive for $platform ..." >&2
     version=$(dotnet publish src/StreamCoord.Cli --runtime "$platform" --self-contained --output "$stage/app" -getProperty:Version)
     name=streamcoord-$version-$platform
     cp CHANGELOG.md "$stage/app"

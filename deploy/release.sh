@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
 # Builds a release in artifacts/release, and tries it: packages, archives, the Helm chart, a bill of materials and their checksums.
-# Each archive that can run on this machine goes through the tests in tests/StreamCoord.Release.Tests, which name what they skip.
+# What can run on this machine goes through the tests in tests/StreamCoord.Release.Tests, and the output names the rest.
 # tests/install.sh --release installs Helm and the emulators. STREAMCOORD_IMAGE names the repository from which the chart
 # pulls the image.
 set -euo pipefail
@@ -20,7 +20,6 @@ version=$(deploy/version.sh)
 echo "Building the packages of $version ..."
 dotnet pack --output "$output" -nologo -v quiet
 
-echo "Building the archives ..."
 deploy/archives.sh >/dev/null
 mv artifacts/archives/streamcoord-* "$output"
 rm -r artifacts/archives
@@ -59,6 +58,10 @@ END
 
 (cd "$output" && shasum -a 256 -- * >"$stage/SHA256SUMS" && mv "$stage/SHA256SUMS" .)
 
-echo "Trying the archives ..."
+echo "Trying the archives and the tool ..."
 STREAMCOORD_TEST_ARCHIVES=$output dotnet run -c Release --project tests/StreamCoord.Release.Tests -- -noColor
+echo "Not tried, besides any skipped test:"
+[[ $(uname -sm) == "Darwin arm64" ]] || echo "- The archive for macOS, which needs a Mac."
+echo "- The tool's precompiled packages for other platforms than this machine's."
+echo "- The image itself, which needs Docker: run deploy/container/build.sh, and then deploy/container/try.sh."
 echo "Release $version is in $output."

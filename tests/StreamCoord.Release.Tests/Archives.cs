@@ -7,8 +7,8 @@ using StreamCoord.TestSupport;
 namespace StreamCoord.Release.Tests;
 
 /// <summary>
-/// Unpacks the archives in the folder that <c>STREAMCOORD_TEST_ARCHIVES</c> names, and sets up the platforms that run them. Without that
-/// variable, it builds them from a copy of the working tree.
+/// Unpacks the archives and the tool's packages in the folder that <c>STREAMCOORD_TEST_ARCHIVES</c> names, and sets up the platforms that
+/// run them. Without that variable, it builds them from a copy of the working tree.
 /// </summary>
 public sealed class Archives : IAsyncDisposable
 {
@@ -16,11 +16,15 @@ public sealed class Archives : IAsyncDisposable
     internal const string Wine = "wine";
     internal const string Qemu = "qemu";
     internal const string Image = "image";
+    internal const string Tool = "tool";
+    internal const string PortableTool = "portable-tool";
 
     /// <summary>The tests run one at a time, because they count warnings, which a starved silo logs.</summary>
     internal const string Collection = "Release";
 
     internal static readonly string[] PlatformNames = [Native, Wine, Qemu, Image];
+
+    private const string Output = "artifacts/archives";
 
     private readonly TemporaryDirectory _directory = new();
     private readonly ConcurrentDictionary<string, Task<string>> _folders = new();
@@ -39,7 +43,7 @@ public sealed class Archives : IAsyncDisposable
     /// <summary>Skips the test if the platform cannot run on this machine.</summary>
     internal Task<Platform> PlatformAsync(string name)
     {
-        Assert.SkipUnless(name == Native || Platform.OwnRuntime == "linux-x64", "Other platforms are imitated only on Linux x64.");
+        Assert.SkipWhen(name is Wine or Qemu or Image && Platform.OwnRuntime != "linux-x64", "Only Linux x64 imitates other platforms.");
         return _platforms.GetOrAdd(name, SetUpAsync);
     }
 
@@ -60,12 +64,22 @@ public sealed class Archives : IAsyncDisposable
             Wine => await WinePlatform.CreateAsync(this),
             Qemu => await QemuPlatform.CreateAsync(this),
             Image => await ImagePlatform.CreateAsync(this),
+            Tool => await UnpackToolAsync(Platform.OwnRuntime),
+            PortableTool => await UnpackToolAsync(PackagePlatform.AnyRuntime),
             _ => new Platform(await UnpackAsync(Platform.OwnRuntime)),
         };
 
+    private async Task<Platform> UnpackToolAsync(string runtime)
+    {
+        string packages = await FindOrBuildAsync($"dotnet pack src/StreamCoord.Cli --runtime {runtime} --output {Output}");
+        string folder = NewFolder();
+        await ZipFile.ExtractToDirectoryAsync(Assert.Single(Directory.GetFiles(packages, $"streamcoord.{runtime}.*.nupkg")), folder);
+        return new PackagePlatform(folder);
+    }
+
     private async Task<string> UnpackOnceAsync(string runtime)
     {
-        string archives = Environment.GetEnvironmentVariable("STREAMCOORD_TEST_ARCHIVES") ?? await BuildAsync(runtime);
+        string archives = await FindOrBuildAsync($"deploy/archives.sh {runtime}");
         string archive = Assert.Single(Directory.GetFiles(archives, $"streamcoord-*-{runtime}.*"));
         string folder = NewFolder();
         if (archive.EndsWith(".zip", StringComparison.Ordinal))
@@ -81,8 +95,12 @@ public sealed class Archives : IAsyncDisposable
     }
 
     // Publishing in the working tree would replace the assemblies that other tests run.
-    private async Task<string> BuildAsync(string runtime)
+    private async Task<string> FindOrBuildAsync(string command)
     {
+        if (Environment.GetEnvironmentVariable("STREAMCOORD_TEST_ARCHIVES") is { } named)
+        {
+            return named;
+        }
         Assert.SkipUnless(OperatingSystem.IsLinux(), "Name a folder of archives in STREAMCOORD_TEST_ARCHIVES.");
         string copy = _directory.Combine("source");
         if (!Directory.Exists(copy))
@@ -94,7 +112,7 @@ public sealed class Archives : IAsyncDisposable
                 copy
             );
         }
-        await new Shell(copy).RunAsync(Path.Combine(copy, "deploy/archives.sh"), runtime);
-        return Path.Combine(copy, "artifacts/archives");
+        await new Shell(copy).RunAsync("sh", "-c", command);
+        return Path.Combine(copy, Output);
     }
 }

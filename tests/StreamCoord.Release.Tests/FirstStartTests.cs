@@ -57,6 +57,8 @@ public sealed class FirstStartTests(Archives archives)
     [InlineData(Archives.Native)]
     [InlineData(Archives.Qemu)]
     [InlineData(Archives.Image)]
+    [InlineData(Archives.Tool)]
+    [InlineData(Archives.PortableTool)]
     public async Task ASecureSilo_LogsNoWarning_AndServesItsTool(string name)
     {
         Platform platform = await archives.PlatformAsync(name);

@@ -14,6 +14,12 @@ public sealed class ScenarioTests(Archives archives)
     public async Task WhatAKilledSiloWrote_IsThereOnEveryPlatform(string writer, string reader) =>
         await (await archives.ScenarioAsync(writer)).ReopenAsync(await archives.PlatformAsync(reader), archives.NewFolder());
 
+    [Theory]
+    [InlineData(Archives.Tool)]
+    [InlineData(Archives.PortableTool)]
+    public async Task WhatTheToolsPackageWrote_IsThereForTheArchive(string writer) =>
+        await (await archives.ScenarioAsync(writer)).ReopenAsync(await archives.PlatformAsync(Archives.Native), archives.NewFolder());
+
     [Fact]
     public async Task AnOldArmProcessor_ServesEverythingButTables()
     {
