@@ -39,6 +39,29 @@ public sealed class StartTests : IDisposable
         }
     }
 
+    /// <summary>The silo has its default ports, so it runs in a network namespace of its own.</summary>
+    [Fact]
+    public async Task TheDefaultListeners_ServeBothAddressesOfLocalhost()
+    {
+        const string Script = """
+            ip link set lo up
+            cd "$1"
+            dotnet "$0" --StreamCoord:DataDirectory=data >log 2>&1 &
+            trap 'kill $!; wait' EXIT
+            until [ -e data/endpoints.json ] && curl -sf --noproxy '*' 127.0.0.1:8080/health/ready; do kill -0 $!; sleep 0.1; done
+            for host in 127.0.0.1 '[::1]'; do
+                curl -sSf --noproxy '*' "$host:8080/v1/topics"
+                kcat -b "$host:9092" -L -m 60
+                echo ruok | curl -sS --noproxy '*' "telnet://$host:2181" | grep imok
+            done
+            """;
+        Prerequisite.Program("kcat");
+        string? obstacle = await SystemTool.TryRunAsync("unshare", "-rn", "ip", "-6", "link", "set", "lo", "up");
+        Assert.SkipWhen(obstacle is not null, $"A network namespace with IPv6 is needed, and unshare {obstacle}");
+
+        Assert.Null(await SystemTool.TryRunAsync("unshare", "-rn", "sh", "-ec", Script, SiloProcess.Assembly, _directory.Path));
+    }
+
     [Fact]
     public async Task Metrics_AreThoseOfTheRuntimeAndOfOrleans()
     {

@@ -30,6 +30,15 @@ internal static class Ports
         }
     }
 
+    /// <summary>
+    /// Returns what a listener binds. Clients name a default endpoint as <c>localhost</c>, which many machines also resolve to ::1, and
+    /// kcat and zkCli give up when they try that first. So such a listener also binds ::1, if the machine has it and the port is free.
+    /// </summary>
+    public static IPEndPoint[] WithLocalhost(IPEndPoint endpoint, IPEndPoint byDefault) =>
+        endpoint.Equals(byDefault) && new IPEndPoint(IPAddress.IPv6Loopback, endpoint.Port) is var other && IsFree(other)
+            ? [endpoint, other]
+            : [endpoint];
+
     /// <summary>Whether the endpoint can be bound now.</summary>
     public static bool IsFree(IPEndPoint endpoint)
     {

@@ -1,3 +1,4 @@
+using System.Net;
 using System.Security.Cryptography;
 using Microsoft.AspNetCore.Connections;
 using Microsoft.AspNetCore.Server.Kestrel.Core;
@@ -207,7 +208,10 @@ internal static class SiloApplication
         // A ticket from Active Directory lists its user's groups, and is sent in Base64.
         kestrel.Limits.MaxRequestHeadersTotalSize += options.Kerberos.KeytabPath is null ? 0 : KerberosLogins.TokenBytesMax / 3 * 4;
         kestrel.Limits.Http2.MaxRequestHeaderFieldSize = kestrel.Limits.MaxRequestHeadersTotalSize;
-        kestrel.Listen(endpoints.Http, listen => Encrypt(listen, options.Tls.HasHttps, ClientCertificates.None));
+        foreach (IPEndPoint http in Ports.WithLocalhost(endpoints.Http, ListenerOptions.DefaultHttp))
+        {
+            kestrel.Listen(http, listen => Encrypt(listen, options.Tls.HasHttps, ClientCertificates.None));
+        }
         if (endpoints.HttpSecure is { } httpSecure)
         {
             kestrel.Listen(httpSecure, listen => Encrypt(listen, isEncrypted: true, ClientCertificates.None));
@@ -223,15 +227,21 @@ internal static class SiloApplication
         PolledTransport polled = kestrel.ApplicationServices.GetRequiredService<PolledTransport>();
         foreach (Endpoints.KafkaBinding kafka in endpoints.Kafka)
         {
-            polled.Claim(kafka.Endpoint, PolledTransport.Kafka);
-            kestrel.Listen(kafka.Endpoint, listen =>
-                listen.UseKafka(kafka.Describe(), inner => Encrypt(inner, kafka.Security.HasTls(), options.Tls.ClientAuth))
+            foreach (IPEndPoint bound in Ports.WithLocalhost(kafka.Endpoint, ListenerOptions.DefaultKafka))
+            {
+                polled.Claim(bound, PolledTransport.Kafka);
+                kestrel.Listen(bound, listen =>
+                    listen.UseKafka(kafka.Describe(), inner => Encrypt(inner, kafka.Security.HasTls(), options.Tls.ClientAuth))
+                );
+            }
+        }
+        foreach (IPEndPoint zooKeeper in Ports.WithLocalhost(endpoints.ZooKeeper, ListenerOptions.DefaultZooKeeper))
+        {
+            polled.Claim(zooKeeper, PolledTransport.ZooKeeper);
+            kestrel.Listen(zooKeeper, listen =>
+                listen.UseZooKeeper(inner => Encrypt(inner, options.Tls.HasZooKeeperTls, options.Tls.ZooKeeperClientAuth))
             );
         }
-        polled.Claim(endpoints.ZooKeeper, PolledTransport.ZooKeeper);
-        kestrel.Listen(endpoints.ZooKeeper, listen =>
-            listen.UseZooKeeper(inner => Encrypt(inner, options.Tls.HasZooKeeperTls, options.Tls.ZooKeeperClientAuth))
-        );
         if (endpoints.ZooKeeperSecure is { } zooKeeperSecure)
         {
             polled.Claim(zooKeeperSecure, PolledTransport.ZooKeeper);

@@ -54,7 +54,7 @@ internal sealed partial class KafkaListenerSettings
     {
         var read = new KafkaListenerSettings
         {
-            Endpoint = settings.Endpoint(EndpointKey, new IPEndPoint(IPAddress.Loopback, 9092)),
+            Endpoint = settings.Endpoint(EndpointKey, ListenerOptions.DefaultKafka),
             AdvertisedEndpoint = settings.Text("Kafka:AdvertisedEndpoint", accepted: "host:port"),
             Listeners = ReadListeners(settings, ListenersKey, "NAME://address:port, separated by commas"),
             AdvertisedListeners = ReadListeners(settings, AdvertisedKey, "NAME://host:port, separated by commas"),

@@ -14,6 +14,10 @@ internal sealed class ListenerOptions
     public const string SiloKey = "Orleans:SiloEndpoint";
     public const string GatewayKey = "Orleans:GatewayEndpoint";
 
+    public static readonly IPEndPoint DefaultHttp = new(IPAddress.Loopback, 8080);
+    public static readonly IPEndPoint DefaultKafka = new(IPAddress.Loopback, 9092);
+    public static readonly IPEndPoint DefaultZooKeeper = new(IPAddress.Loopback, 2181);
+
     /// <summary><c>Http:Endpoint</c>: the HTTP gateway, health and metrics.</summary>
     /// <value>127.0.0.1:8080.</value>
     public required IPEndPoint Http { get; init; }
@@ -67,12 +71,12 @@ internal sealed class ListenerOptions
     {
         var options = new ListenerOptions
         {
-            Http = settings.Endpoint(HttpKey, new IPEndPoint(IPAddress.Loopback, 8080)),
+            Http = settings.Endpoint(HttpKey, DefaultHttp),
             HttpSecure = ReadSecure(HttpSecureKey, settings, tls),
             Schemas = settings.OptionalEndpoint(SchemasKey),
             HttpAdvertised = settings.Text("Http:AdvertisedEndpoint", accepted: "host:port"),
             Kafka = KafkaListenerSettings.Read(settings, tls),
-            ZooKeeper = settings.Endpoint(ZooKeeperKey, new IPEndPoint(IPAddress.Loopback, 2181)),
+            ZooKeeper = settings.Endpoint(ZooKeeperKey, DefaultZooKeeper),
             ZooKeeperSecure = ReadSecure(ZooKeeperSecureKey, settings, tls),
             ZooKeeperAdvertised = settings.Text("ZooKeeper:AdvertisedEndpoint", accepted: "host:port"),
             Silo = settings.Endpoint(SiloKey, new IPEndPoint(IPAddress.Loopback, 11111)),
