@@ -37,6 +37,28 @@ public sealed class UnknownStateTests
     }
 
     [Fact]
+    public async Task Status_DoesNotCountOnAVoterThatIsNoBroker()
+    {
+        _answers["/v1/quorum"] = _answers["/v1/quorum"].Replace("\"broker_id\":3", "\"broker_id\":4", StringComparison.Ordinal);
+
+        Assert.Contains("Voters: 1, 2, 4 (not responding); no more may fail.", (await RunAsync("cluster status")).Lines);
+    }
+
+    [Fact]
+    public async Task Status_ShowsTheListForAnyone_OnlyIfTheClustersOwnCannotBeRead()
+    {
+        (_answers["/health/problems?scope=silo"], _answers["/health/ready"]) = ("Further problems after a login", "Healthy");
+        _answers["/v1/overview"] =
+            """{"problems":[{"subject":{"kind":"cluster","name":""},"message":"Voter down.","kind":"voter-down"}]}""";
+        string error = (await RunAsync("cluster status")).Error;
+        Assert.Contains("Voter down.", error, StringComparison.Ordinal);
+        Assert.DoesNotContain("after a login", error, StringComparison.Ordinal);
+
+        _answers["/v1/overview"] = FakeGateway.Unavailable;
+        Assert.Contains("after a login", (await RunAsync("cluster status")).Error, StringComparison.Ordinal);
+    }
+
+    [Fact]
     public async Task Status_OfASiloThatIsNotReady_IsJsonToo()
     {
         _answers["/health/problems?scope=silo"] = "No contact.";

@@ -4,6 +4,7 @@ using System.Text.Json;
 using StreamCoord.Api;
 using StreamCoord.Api.Models;
 using StreamCoord.Cli.Output;
+using StreamCoord.Events;
 using StreamCoord.Problems;
 
 namespace StreamCoord.Cli.Commands;
@@ -46,15 +47,14 @@ internal static class ClusterCommands
 
     private static async Task<int> ShowStatusAsync(Invocation call)
     {
-        // Check health first: a silo that is waiting for other silos serves no other request.
-        if (await TryReadAsync(call, HealthApi.Problems(scope: "silo")) is { Length: > 0 } problems)
+        // Check health first: a silo that is waiting for other silos serves no other request. That route ignores the caller's login, so
+        // its list is shown only if the cluster's own cannot be read.
+        string? health = await TryReadAsync(call, HealthApi.Problems(scope: "silo"));
+        if (health is { Length: > 0 } && await TryReadAsync(call, HealthApi.Ready()) is null)
         {
-            await call.Terminal.Error.WriteLineAsync(problems);
-            if (await TryReadAsync(call, HealthApi.Ready()) is null)
-            {
-                call.Print(new Status(null, [], null, [], [], null) { Problems = problems.TrimEnd().Split('\n') }, () => { });
-                return ExitCodes.Refused;
-            }
+            await call.Terminal.Error.WriteLineAsync(health);
+            call.Print(new Status(null, [], null, [], [], null) { Problems = health.TrimEnd().Split('\n') }, () => { });
+            return ExitCodes.Refused;
         }
         KafkaBroker[] brokers = await call.ListAsync(v3 => v3.Brokers());
         HashSet<int> alive = [.. brokers.Select(broker => broker.BrokerId)];
@@ -86,6 +86,10 @@ internal static class ClusterCommands
         string[] underReplicated = NamesOf(partitions.Where(partition => partition.IsUnderReplicated(alive)));
         string[] unknown = NamesOf(partitions.Where(partition => silent.Contains(partition.Leader)));
         bool seesAll = await SeesAllTopicsAsync(call);
+        if (await surveying is null && health is { Length: > 0 })
+        {
+            await call.Terminal.Error.WriteLineAsync(health);
+        }
         IReadOnlyList<Problem> reported = (await surveying)?.Problems ?? [];
         doubts.AddRange(silent.Select(broker => $"Broker {broker} does not respond."));
         doubts.AddRange(
@@ -104,7 +108,12 @@ internal static class ClusterCommands
         {
             await call.Terminal.Error.WriteLineAsync($"Partitions with one replica, whose broker must not fail: {single}.");
         }
-        if (reported.Any(problem => !doubts.Contains(problem.Message)))
+        Problem[] further = [.. reported.Where(problem => !doubts.Contains(problem.Message))];
+        foreach (Problem problem in further.Where(IsOfSilos))
+        {
+            await call.Terminal.Error.WriteLineAsync(ForeignText.OneLine(problem.Message));
+        }
+        if (!further.All(IsOfSilos))
         {
             call.Terminal.Note("The cluster lists further problems. See 'streamcoord problems'.");
         }
@@ -146,6 +155,9 @@ internal static class ClusterCommands
         }
         return (quorum, null);
     }
+
+    private static bool IsOfSilos(Problem problem) =>
+        problem is { Kind: not null, Subject.Kind: SubjectKinds.Broker or SubjectKinds.Cluster };
 
     // The other problems are those of clients, or do not keep the silos from serving.
     private static bool IsFault(Problem problem) =>
@@ -235,7 +247,11 @@ internal static class ClusterCommands
         columns.WriteTo(writer);
         if (status.Quorum is { } quorum)
         {
-            writer.WriteLine(new QuorumView(quorum) { Silent = status.SilentBrokers });
+            // A killed silo can leave the list of brokers before the quorum counts it as down.
+            IEnumerable<int> unlisted = quorum
+                .Members.Select(member => member.BrokerId)
+                .Except(status.Brokers.Select(each => each.BrokerId));
+            writer.WriteLine(new QuorumView(quorum) { Silent = [.. status.SilentBrokers, .. unlisted] });
         }
         Array.ForEach(status.Problems, problem => writer.WriteLine(ForeignText.OneLine(problem)));
         Array.ForEach(status.UnknownPartitions, name => writer.WriteLine($"unknown: {name}"));
