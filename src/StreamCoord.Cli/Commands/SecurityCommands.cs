@@ -51,7 +51,8 @@ internal static class SecurityCommands
                 PasswordFile = files.Password,
             },
             $"""
-            Created {files.Root}. Give every silo a copy, and start it with --secure --secrets DIRECTORY.
+            Created {files.Root}. Give every silo a copy, and start it with --secure.
+            Unless the copy is the folder 'security' in the silo's data directory, also pass --secrets DIRECTORY.
             Clients need only ca.pem. The user {SecurityFiles.Administrator} has the password in admin.password.
             """.Split('\n')
         );
@@ -89,7 +90,8 @@ internal static class SecurityCommands
             ),
             .. Section("To allow them:", check.WouldDeny.Select(each => each.Command).OfType<string>()),
             .. Section(
-                "Every user can change these znodes. To give a subtree an owner, replace <user> with the user of its app:",
+                "Every user can change these znodes. To give a subtree an owner, replace <user> with the user of its app. "
+                    + "Finish an upgrade first. Other users and change topics then need a grant (acls add --subtree):",
                 // A shell refuses this placeholder. With a valid name, a pasted line would lock the app out.
                 (check.OpenSubtrees ?? []).Select(path =>
                     $"streamcoord znodes setAcl -R {ProblemKind.Escape(path)} sasl:Owner:<user>:cdrwa"

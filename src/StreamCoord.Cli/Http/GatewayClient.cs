@@ -106,7 +106,12 @@ internal sealed class GatewayClient : ApiClient
 
     /// <inheritdoc/>
     protected override Exception Refusal(HttpStatusCode status, string message, JsonNode? problem) =>
-        new CliException(ExitCodes.Refused, message)
+        new CliException(
+            ExitCodes.Refused,
+            status == HttpStatusCode.Unauthorized && !HasUser && !UsesKerberos
+                ? $"{message} The tool logs in with --profile, --user or STREAMCOORD_USER."
+                : message
+        )
         {
             Status = status,
             FailedOperation = FailedOperationOf(problem),

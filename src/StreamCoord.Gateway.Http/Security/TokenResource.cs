@@ -27,7 +27,11 @@ internal static class TokenResource
         TokenCreation body = await JsonBody.ReadAsync<TokenCreation>(context);
         if (body.Owner is null && context.Caller() is null)
         {
-            RequestException.Throw(GatewayErrors.InvalidRequest("Authorization is off, so the caller has no name. Specify the owner."));
+            RequestException.Throw(
+                GatewayErrors.InvalidRequest(
+                    "Authorization is off, so the caller has no name. Specify the owner, in the tool with --owner."
+                )
+            );
         }
         var request = new DelegationRequest(
             body.Owner is null ? null : Principal.User(body.Owner),
