@@ -14,6 +14,9 @@ internal sealed class FakeGateway : IAsyncDisposable
     /// <summary>In place of a body: the response is 503.</summary>
     public const string Unavailable = """{"error_code":503,"message":"No majority."}""";
 
+    /// <summary>In place of a body: the response is 401.</summary>
+    public const string Unauthorized = """{"error_code":401,"message":"Authentication is required."}""";
+
     private readonly TcpListener _listener = new(IPAddress.Loopback, 0);
     private readonly IReadOnlyDictionary<string, string> _answers;
     private readonly List<TcpClient> _clients = [];
@@ -72,6 +75,7 @@ internal sealed class FakeGateway : IAsyncDisposable
         {
             null => "404 Not Found",
             Unavailable => "503 Service Unavailable",
+            Unauthorized => "401 Unauthorized",
             _ => "200 OK",
         };
         body ??= "{}";

@@ -58,6 +58,18 @@ public sealed class UnknownStateTests
         Assert.Contains("after a login", (await RunAsync("cluster status")).Error, StringComparison.Ordinal);
     }
 
+    [Theory]
+    [InlineData("problems", true)]
+    [InlineData("problems --user ann:wrong", false)]
+    public async Task ARefusal_NamesTheWaysToLogIn_IfNoneWasUsed(string command, bool namesThem)
+    {
+        _answers["/v1/overview"] = FakeGateway.Unauthorized;
+
+        ToolResult refusal = await RunAsync(command);
+
+        Assert.Equal((ExitCodes.Refused, namesThem), (refusal.Code, refusal.Error.Contains("--profile", StringComparison.Ordinal)));
+    }
+
     [Fact]
     public async Task Status_OfASiloThatIsNotReady_IsJsonToo()
     {

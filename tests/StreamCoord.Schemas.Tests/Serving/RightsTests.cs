@@ -166,7 +166,7 @@ public sealed class RightsTests : IAsyncLifetime
         await using RegistryServer target = await StartAsync();
         string[] import = ["schemas", "import", "--from", _server.Url, "--url", target.Url];
 
-        Assert.Matches("Authentication is required.*STREAMCOORD_USER", (await Tool.RunAsync(import)).Error);
+        Assert.Contains("Authentication is required", (await Tool.RunAsync(import)).Error);
         Assert.Equal(ExitCodes.Refused, (await Tool.RunAsync([.. import, "--from-user", "admin:wrong"])).Code);
         Assert.Contains("imported: 1.", (await Tool.RunAsync([.. import, "--from-user", "admin:secret"])).Done().Out);
         Assert.Contains("present: 1.", (await Tool.RunAsync([.. import, "--from-token", _provider.Issue("reader")])).Done().Out);
