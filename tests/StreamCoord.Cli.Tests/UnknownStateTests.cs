@@ -41,7 +41,10 @@ public sealed class UnknownStateTests
     {
         _answers["/v1/quorum"] = _answers["/v1/quorum"].Replace("\"broker_id\":3", "\"broker_id\":4", StringComparison.Ordinal);
 
-        Assert.Contains("Voters: 1, 2, 4 (not responding); no more may fail.", (await RunAsync("cluster status")).Lines);
+        ToolResult status = await RunAsync("cluster status");
+
+        Assert.Equal(ExitCodes.Refused, status.Code);
+        Assert.Contains("Voters: 1, 2, 4 (not responding); no more may fail.", status.Lines);
     }
 
     [Fact]

@@ -121,7 +121,7 @@ internal static class ClusterCommands
         {
             await call.Terminal.Error.WriteLineAsync("The partitions are only those of the topics that you may describe.");
         }
-        bool hasVoterDown = quorum is not null && new QuorumView(quorum).HasVoterDown;
+        bool hasVoterDown = QuorumOf(status) is { HasVoterDown: true };
         return offline.Length + underReplicated.Length + doubts.Count == 0 && !hasVoterDown ? ExitCodes.Done : ExitCodes.Refused;
     }
 
@@ -154,6 +154,17 @@ internal static class ClusterCommands
             doubts.Add($"The partitions could not be read: {refusal.Message}");
         }
         return (quorum, null);
+    }
+
+    private static QuorumView? QuorumOf(Status status)
+    {
+        if (status.Quorum is not { } quorum)
+        {
+            return null;
+        }
+        // A killed silo can leave the list of brokers before the quorum counts it as down.
+        IEnumerable<int> unlisted = quorum.Members.Select(member => member.BrokerId).Except(status.Brokers.Select(each => each.BrokerId));
+        return new QuorumView(quorum) { Silent = [.. status.SilentBrokers, .. unlisted] };
     }
 
     private static bool IsOfSilos(Problem problem) =>
@@ -245,13 +256,9 @@ internal static class ClusterCommands
             );
         }
         columns.WriteTo(writer);
-        if (status.Quorum is { } quorum)
+        if (QuorumOf(status) is { } quorum)
         {
-            // A killed silo can leave the list of brokers before the quorum counts it as down.
-            IEnumerable<int> unlisted = quorum
-                .Members.Select(member => member.BrokerId)
-                .Except(status.Brokers.Select(each => each.BrokerId));
-            writer.WriteLine(new QuorumView(quorum) { Silent = [.. status.SilentBrokers, .. unlisted] });
+            writer.WriteLine(quorum);
         }
         Array.ForEach(status.Problems, problem => writer.WriteLine(ForeignText.OneLine(problem)));
         Array.ForEach(status.UnknownPartitions, name => writer.WriteLine($"unknown: {name}"));
