@@ -59,7 +59,8 @@ END
 (cd "$output" && shasum -a 256 -- * >"$stage/SHA256SUMS" && mv "$stage/SHA256SUMS" .)
 
 echo "Trying the archives and the tool ..."
-STREAMCOORD_TEST_ARCHIVES=$output dotnet run -c Release --project tests/StreamCoord.Release.Tests -- -noColor
+# An ordinary build would replace the libraries that the tests share with the release, and the next run would precompile everything again.
+STREAMCOORD_TEST_ARCHIVES=$output dotnet run -c Release -p:IsDistribution=true --project tests/StreamCoord.Release.Tests -- -noColor
 echo "Not tried, besides any skipped test:"
 [[ $(uname -sm) == "Darwin arm64" ]] || echo "- The archive for macOS, which needs a Mac."
 echo "- The tool's precompiled packages for other platforms than this machine's."
