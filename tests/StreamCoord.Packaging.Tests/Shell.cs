@@ -6,7 +6,7 @@ namespace StreamCoord.Packaging.Tests;
 /// <summary>Runs programs in one directory, with additional environment variables.</summary>
 internal sealed class Shell(string directory, params (string Name, string Value)[] variables)
 {
-    // On two slow cores, building an archive from a fresh clone takes 20 minutes.
+    // On two slow cores, building an archive from a fresh clone takes over 15 minutes.
     private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);
 
     public Process Start(string program, params string[] arguments) => Start(redirectsInput: false, program, arguments);
