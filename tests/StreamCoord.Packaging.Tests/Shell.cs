@@ -6,9 +6,6 @@ namespace StreamCoord.Packaging.Tests;
 /// <summary>Runs programs in one directory, with additional environment variables.</summary>
 internal sealed class Shell(string directory, params (string Name, string Value)[] variables)
 {
-    // On two slow cores, building an archive from a fresh clone takes over 15 minutes.
-    private static readonly TimeSpan Limit = TimeSpan.FromMinutes(25);
-
     public Process Start(string program, params string[] arguments) => Start(redirectsInput: false, program, arguments);
 
     public Process Start(bool redirectsInput, string program, params string[] arguments)
@@ -41,10 +38,10 @@ internal sealed class Shell(string directory, params (string Name, string Value)
     public async Task<(int Code, string Output)> TryRunAsync(string program, params string[] arguments)
     {
         using Process process = Start(program, arguments);
-        using var limit = new CancellationTokenSource(Limit);
+        using var limit = new CancellationTokenSource(TimeSpan.FromMinutes(10));
         using CancellationTokenRegistration kill = limit.Token.Register(() => process.Kill(entireProcessTree: true));
         string[] output = await Task.WhenAll(process.StandardOutput.ReadToEndAsync(), process.StandardError.ReadToEndAsync());
         await process.WaitForExitAsync();
-        return (process.ExitCode, string.Concat(output) + (limit.IsCancellationRequested ? $"\nIt was killed after {Limit}." : ""));
+        return (process.ExitCode, string.Concat(output));
     }
 }

@@ -20,8 +20,6 @@ internal sealed partial class RunningSilo : IAsyncDisposable
         "--StreamCoord:Http:AdvertisedEndpoint=",
     ];
 
-    private const string SlowTurn = "WorkItemGroup[101215]";
-
     private readonly ConcurrentQueue<string> _lines = new();
     private readonly Platform _platform;
     private readonly string _folder;
@@ -95,9 +93,7 @@ internal sealed partial class RunningSilo : IAsyncDisposable
     /// <summary>Runs the platform's own tool against this silo.</summary>
     public Task<string> RunToolAsync(string arguments) => _platform.RunAsync(_folder, [.. arguments.Split(' '), "--url", Endpoint("http")]);
 
-    // Orleans warns of a turn that takes a second. Under qemu, compiling the code for a first turn can take that long.
-    public void AssertNoWarning() =>
-        Assert.False(_lines.Any(line => Warning().IsMatch(line) && !(_platform is QemuPlatform && line.Contains(SlowTurn))), Output);
+    public void AssertNoWarning() => Assert.False(Warning().IsMatch(Output), Output);
 
     public async ValueTask DisposeAsync()
     {
