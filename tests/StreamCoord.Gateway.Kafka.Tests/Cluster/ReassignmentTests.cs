@@ -85,8 +85,7 @@ public sealed class ReassignmentTests(ThreeSilosFixture cluster, ITestOutputHelp
         await leader.ProduceAsync(Requests.Produce("producers", batch.Bytes.ToArray()));
 
         Assert.Equal(7, Assert.Single((await DescribeAsync(2)).ActiveProducers).ProducerId);
-        // A silo without a replica forwards the request until it has learnt who leads the new partition.
-        await Poll.ForAsync(() => DescribeAsync(3), answer => (ErrorCode)answer.ErrorCode == ErrorCode.NotLeaderOrFollower);
+        Assert.Equal(ErrorCode.NotLeaderOrFollower, (ErrorCode)(await DescribeAsync(3)).ErrorCode);
 
         async Task<DescribeProducersResponse.PartitionResponse> DescribeAsync(int node)
         {

@@ -49,6 +49,8 @@ public sealed class PartitionGrainTests
 
         Assert.Equal(ErrorCode.None, (await silo.AppendAsync("lines", "after")).Error);
         Assert.Equal(["before", "after"], await silo.ReadAsync("lines"));
+        // The Kafka port needs this to send clients to the leader, also after the leadership has moved.
+        Assert.Equal(new NodeId(1), silo.Local.FindLeader(new TopicPartition("lines", 0))?.Node);
     }
 
     [Theory]

@@ -26,6 +26,7 @@ internal sealed class PartitionTopics(
             : lookups.CallAsync(partition.Topic, grains.GetGrain<ITopicGrain>(partition.Topic).Describe);
         if (await FindCachedAsync(partition, asked) is { } heard)
         {
+            locals.Learn(partition.Topic, heard);
             return (heard, IsTreeUp: false);
         }
         TopicDescription? topic = (await asked).Topic;
