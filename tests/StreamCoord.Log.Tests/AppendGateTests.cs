@@ -46,7 +46,7 @@ public sealed class AppendGateTests
         await PassAsync(threads);
         Assert.Equal(appends, written);
 
-        bool Write(IReadOnlyList<PendingAppend> group)
+        bool Write(List<PendingAppend> group)
         {
             written.AddRange(group);
             if (written.Count == 1)

@@ -158,7 +158,7 @@ public sealed class ReturningCallerTests : IDisposable
         return [.. _groups];
     }
 
-    private bool Write(IReadOnlyList<PendingAppend> group)
+    private bool Write(List<PendingAppend> group)
     {
         _groups.Add((group.Count, Thread.CurrentThread.Name == "test-0"));
         _time.Advance(WriteTime);

@@ -1,3 +1,4 @@
+using StreamCoord.Gateway.Kafka.Dispatch;
 using StreamCoord.Memory;
 using StreamCoord.Protocol.Kafka;
 
@@ -44,14 +45,14 @@ internal sealed class Frame(byte[] buffer, int sizeBytes, RequestMemory memory, 
     /// Reads the header, including the tagged fields of a flexible version. The body starts at <paramref name="bodyAt"/>.
     /// </summary>
     /// <exception cref="KafkaFormatException">The header is missing or malformed.</exception>
-    public FrameHeader ReadHeader(Func<short, short, bool> isFlexible, out int bodyAt)
+    public FrameHeader ReadHeader(ApiTable apis, out int bodyAt)
     {
         var reader = new KafkaReader(Bytes);
         short apiKey = reader.ReadInt16();
         short version = reader.ReadInt16();
         int correlationId = reader.ReadInt32();
         string? clientId = reader.ReadNullableString(flexible: false);
-        if (isFlexible(apiKey, version))
+        if (apis.Find(apiKey) is { } api && api.VersionMin <= version && version <= api.VersionMax && api.IsFlexible(version))
         {
             reader.SkipTags();
         }

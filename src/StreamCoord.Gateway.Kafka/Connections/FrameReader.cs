@@ -23,7 +23,7 @@ internal sealed class FrameReader(Stream input, int frameBytesMax, RequestMemory
     /// </exception>
     public async ValueTask<Frame?> ReadAsync(CancellationToken stop)
     {
-        int length = await ReadLengthAsync(stop);
+        int length = ParseLength(await input.ReadAtLeastAsync(_prefix, LengthBytes, throwOnEndOfStream: false, stop));
         if (length < 0)
         {
             return null;
@@ -70,9 +70,9 @@ internal sealed class FrameReader(Stream input, int frameBytesMax, RequestMemory
                 $"The client stalled mid-request for {memory.Patience.TotalSeconds:N0} s while other requests needed the memory."
             );
 
-    private async ValueTask<int> ReadLengthAsync(CancellationToken stop)
+    // Takes the number of bytes that were read into the prefix. Returns -1 if the connection ended before it.
+    private int ParseLength(int count)
     {
-        int count = await input.ReadAtLeastAsync(_prefix, LengthBytes, throwOnEndOfStream: false, stop);
         if (count < LengthBytes)
         {
             return count == 0 ? -1 : throw new KafkaFormatException("The connection ended within the length prefix of a request.");

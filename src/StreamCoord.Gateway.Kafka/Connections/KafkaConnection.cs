@@ -209,11 +209,7 @@ internal sealed partial class KafkaConnection(
 
     private async ValueTask<PendingAnswer> BeginAsync(Frame frame)
     {
-        FrameHeader header = frame.ReadHeader(
-            (key, version) =>
-                apis.Find(key) is { } api && api.VersionMin <= version && version <= api.VersionMax && api.IsFlexible(version),
-            out int bodyAt
-        );
+        FrameHeader header = frame.ReadHeader(apis, out int bodyAt);
         if (_order.WaitAsync(header.ApiKey) is { IsCompletedSuccessfully: false } turn)
         {
             await AwaitTurnAsync(turn);

@@ -18,7 +18,7 @@ internal sealed class AppendQueue(
     TimeProvider time,
     int groupBytesMax,
     int queuedBytesMax,
-    Func<IReadOnlyList<PendingAppend>, bool> write,
+    Func<List<PendingAppend>, bool> write,
     AppendGate? gate = null
 ) : IRoundWork
 {

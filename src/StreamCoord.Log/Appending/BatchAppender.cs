@@ -35,13 +35,7 @@ internal sealed class BatchAppender(OpenLog log, LogContext context, Lazy<Partit
     /// are rejected, and duplicates get their original offsets; neither is written. Returns the bytes written. Throws on a disk failure;
     /// the caller must then truncate the log to its previous end.
     /// </summary>
-    public long Append(
-        IReadOnlyList<PendingAppend> group,
-        LeaderEpoch epoch,
-        LogConfig config,
-        TransactionAdmission transactions,
-        HeldBytes held
-    )
+    public long Append(List<PendingAppend> group, LeaderEpoch epoch, LogConfig config, TransactionAdmission transactions, HeldBytes held)
     {
         OpenKeys();
         Offset next = log.EndOffset;

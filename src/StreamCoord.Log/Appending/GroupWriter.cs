@@ -38,10 +38,10 @@ internal sealed partial class GroupWriter(
         files.Demand.Write(sizeBytes, needsFlush && settings.Config.WaitsForFlush);
 
     /// <summary>Writes a group; true when it waited for a flush.</summary>
-    public bool Write(IReadOnlyList<PendingAppend> group) => Write(group, isInRound: false);
+    public bool Write(List<PendingAppend> group) => Write(group, isInRound: false);
 
     /// <summary>Writes a group without flushing. <see cref="FlushShared"/> must follow. See <see cref="IRoundWork.Write"/>.</summary>
-    public bool WriteShared(IReadOnlyList<PendingAppend> group)
+    public bool WriteShared(List<PendingAppend> group)
     {
         Write(group, isInRound: true);
         using (files.Writer.Enter())
@@ -65,7 +65,7 @@ internal sealed partial class GroupWriter(
         }
     }
 
-    private bool Write(IReadOnlyList<PendingAppend> group, bool isInRound)
+    private bool Write(List<PendingAppend> group, bool isInRound)
     {
         files.Flusher.YieldToFlush();
         using (files.Writer.Enter())
@@ -113,7 +113,7 @@ internal sealed partial class GroupWriter(
         }
     }
 
-    private bool WriteAndFlush(OpenLog log, IReadOnlyList<PendingAppend> group, LeaderEpoch epoch, bool isInRound)
+    private bool WriteAndFlush(OpenLog log, List<PendingAppend> group, LeaderEpoch epoch, bool isInRound)
     {
         LogConfig config = settings.Config;
         Offset before = log.EndOffset;
@@ -164,7 +164,7 @@ internal sealed partial class GroupWriter(
     }
 
     // An acks=all append is done below the high watermark, which waits for the flush if the topic requires that.
-    private void Acknowledge(IReadOnlyList<PendingAppend> group)
+    private void Acknowledge(List<PendingAppend> group)
     {
         Offset committed = positions.SignaledHighWatermark;
         foreach (PendingAppend append in group)
@@ -184,7 +184,7 @@ internal sealed partial class GroupWriter(
         }
     }
 
-    private void QueueUncommitted(IReadOnlyList<PendingAppend> group)
+    private void QueueUncommitted(List<PendingAppend> group)
     {
         bool isAnyLeft = false;
         foreach (PendingAppend append in group)
