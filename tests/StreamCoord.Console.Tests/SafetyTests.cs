@@ -150,6 +150,25 @@ public sealed class SafetyTests(SampleCluster sample)
         Assert.Equal(HttpStatusCode.NotFound, (await http.GetAsync("/console/", Stop)).StatusCode);
     }
 
+    [Fact]
+    public async Task WithTheConsoleOff_ABrowserLearnsWhereToGetOne_EvenWithoutALogin()
+    {
+        await using StreamCoordServer server = await new StreamCoordServerBuilder()
+            .WithSetting("Authorization:Enabled", "true")
+            .WithSetting("Console:Enabled", "false")
+            .StartAsync(Stop);
+        using var browser = new HttpClient { BaseAddress = server.HttpAddress };
+        browser.DefaultRequestHeaders.Add("Accept", "text/html,application/xhtml+xml");
+
+        foreach (string path in (string[])["/", "/console", "/console/topics"])
+        {
+            using HttpResponseMessage response = await browser.GetAsync(path, Stop);
+            Assert.Equal(HttpStatusCode.NotFound, response.StatusCode);
+            Assert.Contains("Run 'streamcoord console'", await response.Content.ReadAsStringAsync(Stop));
+        }
+        Assert.Equal(HttpStatusCode.Unauthorized, (await browser.PostAsync("/v1/topics/new/records", null, Stop)).StatusCode);
+    }
+
     [Theory]
     [InlineData("/", "Accept", "text/html, image/gif, image/jpeg, */*; q=.2", 200, "{}")]
     [InlineData("/console/_blazor", "Origin", "http://other.example", 403, "only from its own pages")]

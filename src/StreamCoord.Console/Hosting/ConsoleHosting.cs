@@ -9,6 +9,10 @@ public static class ConsoleHosting
 {
     internal const string Root = "/console";
 
+    private const string Missing =
+        "This silo does not serve the web console. Run 'streamcoord console' on your own machine, with this address as its --url. "
+        + "Or start the silo with --StreamCoord:Console:Enabled=true.";
+
     /// <summary>Registers the console. Nothing is loaded until a browser asks for it.</summary>
     public static IServiceCollection AddWebConsole(this IServiceCollection services, ConsoleOptions options) =>
         services.AddSingleton(options).AddSingleton<ConsoleApplication>();
@@ -21,7 +25,7 @@ public static class ConsoleHosting
             .Use(next =>
                 context =>
                 {
-                    if (!IsBrowserAtRoot(context.Request))
+                    if (context.Request.Path != "/" || !IsBrowser(context.Request))
                     {
                         return next(context);
                     }
@@ -30,9 +34,15 @@ public static class ConsoleHosting
                 }
             );
 
+    /// <summary>For a silo without the console: tells a browser that looks for it where to get one.</summary>
+    public static IApplicationBuilder UseMissingConsoleNotice(this IApplicationBuilder app) =>
+        app.MapWhen(
+            context => IsBrowser(context.Request) && (context.Request.Path == "/" || context.Request.Path.StartsWithSegments(Root)),
+            notice => notice.Run(Results.Text(Missing, statusCode: StatusCodes.Status404NotFound).ExecuteAsync)
+        );
+
     // Java's HTTP clients accept text/html too, and expect the REST Proxy's {}.
-    private static bool IsBrowserAtRoot(HttpRequest request) =>
-        request.Path == "/"
-        && HttpMethods.IsGet(request.Method)
+    private static bool IsBrowser(HttpRequest request) =>
+        HttpMethods.IsGet(request.Method)
         && request.Headers.Accept.ToString().Contains("application/xhtml+xml", StringComparison.OrdinalIgnoreCase);
 }

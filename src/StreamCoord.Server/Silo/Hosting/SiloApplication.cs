@@ -153,6 +153,10 @@ internal static class SiloApplication
         {
             application.UseWebConsole();
         }
+        else
+        {
+            application.UseMissingConsoleNotice();
+        }
         application.MapHttpGateway();
         application.MapHealth();
         if (setup.OwnsProcess)
