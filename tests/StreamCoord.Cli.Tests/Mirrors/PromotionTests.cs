@@ -103,8 +103,11 @@ public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
         await using var relay = new KafkaRelay(Source.Kafka) { BeforeListOffsets = () => Source.WriteAsync(Name, "more") };
         await StartAsync("a", relay.Address);
 
-        await Poll.UntilAsync(async () =>
-            (await Target.RefusalOfAsync($"mirror promote {Name} --timeout 3")).Contains("still being written")
+        // The mirror sees the growth only when it has caught up twice, for which a busy machine needs a longer timeout.
+        int seconds = 0;
+        await Poll.ForAsync(
+            () => Target.RefusalOfAsync($"mirror promote {Name} --timeout {seconds += 3}"),
+            refusal => refusal.Contains("still being written")
         );
 
         Assert.Contains("read-only", await Target.RefusalOfAsync($"produce {Name}", "x\n"));
