@@ -73,7 +73,7 @@ public sealed class CoordinationSamplesTests(SiloFixture coord)
     [Fact, RunsIn(TestTier.Soak)]
     public async Task APlainOrleansClient_UsesTheGrainInterfaces()
     {
-        IEnumerable<string> shown = File.ReadLines(TestSupport.RepositoryFiles.PathOf("src/Samples/GrainCalls/README.md")).TakeLast(5);
+        string[] shown = File.ReadAllLines(TestSupport.RepositoryFiles.PathOf("src/Samples/GrainCalls/README.md"))[^5..];
 
         Assert.Equal(shown.Select(line => line.Trim()), await RunAsync("GrainCalls"));
         Assert.Equal(shown.Select(line => line.Trim()), await RunAsync("GrainCalls"));
