@@ -11,7 +11,8 @@ trap 'rm -rf "$source"' EXIT
 
 # The pages, and the files that they link to.
 git ls-files -z --cached --others --exclude-standard -- \
-    ':(glob)*.md' 'src/*.md' .github/SECURITY.md docs deploy src/Samples 'tests/*/Docs/*' tests/*.txt LICENSE |
+    ':(glob)*.md' 'src/*.md' .github/SECURITY.md docs deploy src/Samples 'tests/*/Docs/*' tests/*.txt LICENSE \
+    tests/StreamCoord.Silo.Tests/Http/Clients |
     tar --null -T - -cf - | tar -xf - -C "$source"
 cp docs/site/*.{json,yml} src/StreamCoord.Console/Assets/icon.svg "$source"
 
