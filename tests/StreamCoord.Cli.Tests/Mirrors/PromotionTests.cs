@@ -103,10 +103,8 @@ public sealed class PromotionTests(TwoSites sites) : MirrorTest(sites)
         await using var relay = new KafkaRelay(Source.Kafka) { BeforeListOffsets = () => Source.WriteAsync(Name, "more") };
         await StartAsync("a", relay.Address);
 
-        // The mirror sees the growth only when it has caught up twice, for which a busy machine needs a longer timeout.
-        int seconds = 0;
         await Poll.ForAsync(
-            () => Target.RefusalOfAsync($"mirror promote {Name} --timeout {seconds += 3}"),
+            () => Target.RefusalOfAsync($"mirror promote {Name} --timeout 3"),
             refusal => refusal.Contains("still being written")
         );
 
