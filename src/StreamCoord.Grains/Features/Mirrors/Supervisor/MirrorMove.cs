@@ -19,9 +19,13 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
 
     private bool _isDecided;
     private bool _hasGrown;
+    private long? _sumOfEnds;
     private string? _problem;
 
     private IEnumerable<MirroredTopic> Topics => mirror.Store.Topics.Values.Where(topic => IsChosen(topic.Name));
+
+    private IEnumerable<MirroredTopic> Followed =>
+        Topics.Where(topic => topic.Step <= MirrorStep.Copying && mirror.FindObstacle(topic) is null);
 
     private IZNodeMirror? ZNodes => names is null ? mirror.ZNodes : null;
 
@@ -56,6 +60,8 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
             && names?.All(name => mirror.Store.Topics.GetValueOrDefault(name)?.Step >= MirrorStep.Finishing) != true
         )
         {
+            // Catching up can outlast the caller's timeout. Reading the ends before it lets the refusal say that the source is in use.
+            _ = await ReadEndsAsync(isForPromotion: true);
             long position = await CatchUpAsync(isForPromotion: true);
             do
             {
@@ -114,6 +120,8 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
     private static void Refuse(string? problem) =>
         MirrorException.ThrowIfFailed(problem is null ? ErrorCode.None : ErrorCode.PolicyViolation, problem);
 
+    private static long Sum(Dictionary<TopicPartition, Offset> ends) => ends.Count + ends.Values.Sum(end => end.Value);
+
     private bool IsChosen(string topic) => names?.Contains(topic) ?? true;
 
     // A promoted topic is made read-only again only if it is named.
@@ -157,8 +165,7 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
         }
     }
 
-    // Copies what the source has now. Returns a sum of its ends, which rises with every write.
-    private async Task<long> CatchUpAsync(bool isForPromotion)
+    private async Task<Dictionary<TopicPartition, Offset>> ReadEndsAsync(bool isForPromotion)
     {
         Dictionary<TopicPartition, Offset> ends = [];
         do
@@ -168,24 +175,30 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
             RequireKnown(mirror.Store.Topics.Keys);
             Refuse(isForPromotion && names is null ? mirror.TopicProblems.FirstOrDefault() : null);
             _problem = await mirror.Attempts.TryAsync(async () =>
-                ends = await mirror.ReadEndsAsync(Followed().Select(topic => topic.Name), stop)
+                ends = await mirror.ReadEndsAsync(Followed.Select(topic => topic.Name), stop)
             );
         } while (_problem is not null);
+        _hasGrown |= Sum(ends) > _sumOfEnds;
+        _sumOfEnds = Sum(ends);
+        return ends;
+    }
+
+    // Copies what the source has now. Returns a sum of its ends, which rises with every write.
+    private async Task<long> CatchUpAsync(bool isForPromotion)
+    {
+        Dictionary<TopicPartition, Offset> ends = await ReadEndsAsync(isForPromotion);
         ILookup<string, KeyValuePair<TopicPartition, Offset>> wanted = ends.ToLookup(end => end.Key.Topic);
         await AwaitRoundsAsync(() =>
         {
             Refuse(isForPromotion ? Topics.Select(mirror.FindObstacle).OfType<string>().FirstOrDefault() : null);
-            return Followed()
+            return Followed
                 .SelectMany(topic => wanted[topic.Name])
                 .All(end => mirror.Tasks.Find(end.Key) is { Step: MirrorStep.Copying, IsDone: true } report && report.End >= end.Value);
         });
         long znodes = ZNodes is null ? 0 : await ZNodes.SyncAsync(mirror.Source, stop);
         // Now the groups' offsets are no longer held back.
         await SurveyAsync();
-        return ends.Count + ends.Values.Sum(end => end.Value) + znodes;
-
-        IEnumerable<MirroredTopic> Followed() =>
-            Topics.Where(topic => topic.Step <= MirrorStep.Copying && mirror.FindObstacle(topic) is null);
+        return Sum(ends) + znodes;
     }
 
     private async Task MakeWritableAsync(Func<MirroredTopic, string>? warning)
