@@ -56,8 +56,8 @@ public sealed class SupportTableTests(SiloFixture fixture)
         - Groups can configure `consumer.session.timeout.ms` and `consumer.heartbeat.interval.ms`. Assignments are computed at
           once, so `consumer.assignment.interval.ms` and `consumer.assignor.offload.enable` have no effect.
         - [Share groups](../queues.md#differences-from-kafka) and [streams groups](../kafka-streams.md) have their own pages.
-        - With KIP-890, a producer whose transaction has timed out aborts it and continues; a commit gets INVALID_TXN_STATE.
-          In the older flow, it is fenced.
+        - With KIP-890, a producer whose transaction has timed out can abort it and continue. If it commits instead, or uses the
+          older flow, it is fenced.
         - Another connection can commit a transaction with its producer id and epoch, as Flink does when it recovers. A repeated
           commit succeeds until the transactional id is used again. Unlike in Kafka, it does so also in the other flow.
         - TxnOffsetCommit 6 reports a member of an unknown group as ILLEGAL_GENERATION, like the earlier versions.

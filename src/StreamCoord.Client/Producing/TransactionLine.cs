@@ -334,11 +334,6 @@ internal sealed class TransactionLine(GrainCalls calls, string transactionalId, 
         ProducerReply reply = await calls
             .AskAsync(grains => grains.GetGrain<ITransactionGrain>(transactionalId).End(request), reply => reply.Error, cancellationToken)
             .ConfigureAwait(false);
-        if (isCommit && reply.Error == ErrorCode.InvalidTxnState)
-        {
-            // Applications expect this exception after a timeout.
-            Check(ErrorCode.ProducerFenced, $"The transaction has timed out and was aborted. {reply.Message}", identity);
-        }
         Check(reply.Error, reply.Message, identity);
         lock (_gate)
         {

@@ -177,7 +177,11 @@ public static class TransactionRules
         bool repeatsCommit = request.IsCommit && current?.State is TransactionState.PrepareCommit or TransactionState.CompleteCommit;
         if (current is not null && (request.RaisesEpoch || repeatsCommit) && IsSentAgain(current, request))
         {
-            return Repeat(current, request.IsCommit);
+            // A producer that commits after its timeout has the epoch from before the coordinator's abort. Kafka Streams recovers from
+            // being fenced, but shuts down on InvalidTxnState.
+            return request.IsCommit && current.State == TransactionState.CompleteAbort
+                ? TransactionStep.Refuse(ErrorCode.ProducerFenced, "The transaction has timed out and was aborted.")
+                : Repeat(current, request.IsCommit);
         }
         if (Check(current, request.ProducerId, request.ProducerEpoch) is { } refusal)
         {

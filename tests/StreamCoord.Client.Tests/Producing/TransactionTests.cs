@@ -2,6 +2,7 @@ using StreamCoord.Client.Tests.Clusters;
 using StreamCoord.Groups;
 using StreamCoord.Partitions;
 using StreamCoord.TestSupport;
+using StreamCoord.Transactions;
 using StreamCoord.ZNodes;
 
 namespace StreamCoord.Client.Tests.Producing;
@@ -63,6 +64,23 @@ public sealed class TransactionTests(OutsideFixture outside, InsideSilo silo) : 
         await Assert.ThrowsAsync<ProducerFencedException>(() => zombie.SendAsync(topic, OutgoingRecord.Of(null, "later"), Stop).AsTask());
         await Assert.ThrowsAsync<ProducerFencedException>(() => zombie.BeginTransactionAsync(Stop));
         Assert.Equal(["of the successor"], await outside.Client.ReadValuesAsync(topic, 1, isolation: IsolationLevel.ReadCommitted));
+    }
+
+    [Fact]
+    public async Task ACommitAfterTheTimeout_IsFenced()
+    {
+        (string topic, string id) = (await outside.CreateTopicAsync(), outside.NewName());
+        await using Producer producer = outside.Client.CreateProducer(new() { TransactionalId = id, TransactionTimeoutMs = 1 });
+        ProducerTransaction transaction = await producer.BeginTransactionAsync(Stop);
+
+        // The record begins the transaction, so the timeout can already fence its write.
+        await Assert.ThrowsAsync<ProducerFencedException>(async () =>
+        {
+            await producer.ProduceNowAsync(topic, "late");
+            ITransactionGrain coordinator = outside.Grains.GetGrain<ITransactionGrain>(id);
+            await Poll.ForAsync(coordinator.Describe, found => found.State == TransactionState.CompleteAbort);
+            await transaction.CommitAsync(Stop);
+        });
     }
 
     [Fact]

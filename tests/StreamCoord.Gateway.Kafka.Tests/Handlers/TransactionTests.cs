@@ -119,7 +119,7 @@ public sealed class TransactionTests(SiloFixture fixture) : TopicTests(fixture)
         Assert.Contains(await ProduceAsync(id, epoch, 0, NewProduce), (ErrorCode[])[ErrorCode.None, ErrorCode.InvalidProducerEpoch]);
         await Poll.UntilAsync(async () => (await DescribeAsync(Id)).TransactionState == "CompleteAbort");
 
-        Assert.Equal(ErrorCode.InvalidTxnState, (await EndAsync(id, epoch, isCommit: true, NewEnd)).Error);
+        Assert.Equal(ErrorCode.ProducerFenced, (await EndAsync(id, epoch, isCommit: true, NewEnd)).Error);
         (ErrorCode error, _, short next) = await EndAsync(id, epoch, isCommit: false, NewEnd);
 
         Assert.Equal((ErrorCode.None, epoch + 1), (error, (int)next));

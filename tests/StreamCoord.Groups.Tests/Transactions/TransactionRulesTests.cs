@@ -149,7 +149,7 @@ public sealed class TransactionRulesTests
         Assert.Equal(ErrorCode.ConcurrentTransactions, EndAndRaise(0, !isCommit).Error);
         Complete();
         Assert.Equal((ErrorCode.None, FreshId, (short)1), EndAndRaise(0, isCommit));
-        Assert.Equal(ErrorCode.InvalidTxnState, EndAndRaise(0, !isCommit).Error);
+        Assert.Equal(isCommit ? ErrorCode.InvalidTxnState : ErrorCode.ProducerFenced, EndAndRaise(0, !isCommit).Error);
         Assert.Equal(ErrorCode.ProducerFenced, Enter(0, A));
         Assert.Equal(ErrorCode.None, Enter(1, A));
     }
@@ -249,7 +249,7 @@ public sealed class TransactionRulesTests
         Assert.Equal(ErrorCode.ConcurrentTransactions, EndAndRaise(1, isCommit: false).Error);
         Complete();
         Assert.Equal(ErrorCode.ProducerFenced, Enter(1, A, EnterMode.AddByLeader));
-        Assert.Equal(ErrorCode.InvalidTxnState, EndAndRaise(1, isCommit: true).Error);
+        Assert.Equal(ErrorCode.ProducerFenced, EndAndRaise(1, isCommit: true).Error);
         Assert.Equal((ErrorCode.None, FreshId, (short)2), EndAndRaise(1, isCommit: false));
 
         Enter(2, A, EnterMode.AddByLeader);

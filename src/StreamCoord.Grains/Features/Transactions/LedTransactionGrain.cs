@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using Orleans.Concurrency;
 using StreamCoord.Grains.Cluster;
 using StreamCoord.Grains.Coordinators;
@@ -23,6 +24,7 @@ internal sealed class LedTransactionGrain(
     TransactionVotes votes,
     TransactionOptions options,
     TimeProvider time,
+    ILogger<LiveTransaction> logger,
     ClientLimits? limits = null
 ) : Grain, ILedTransactionGrain, IGetsForwardedCalls
 {
@@ -115,7 +117,7 @@ internal sealed class LedTransactionGrain(
                 _live = new LiveTransaction(
                     TransactionalId,
                     term,
-                    new TransactionContext(ids, markers, votes, options, time, KeepWhileCompleting)
+                    new TransactionContext(ids, markers, votes, options, time, logger, KeepWhileCompleting)
                 );
             }
         }

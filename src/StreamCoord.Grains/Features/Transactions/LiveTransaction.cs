@@ -1,3 +1,4 @@
+using Microsoft.Extensions.Logging;
 using StreamCoord.Clocks;
 using StreamCoord.Groups.Transactions;
 using StreamCoord.Transactions;
@@ -12,7 +13,7 @@ namespace StreamCoord.Grains.Transactions;
 /// The term owns the durable state. Called only by the id's grain, one turn at a time; methods interleave at awaits. A successful response
 /// is durable. A commit or abort decision is written before any marker, and later requests are validated against it.
 /// </remarks>
-internal sealed class LiveTransaction(string transactionalId, TransactionsTerm term, TransactionContext context)
+internal sealed partial class LiveTransaction(string transactionalId, TransactionsTerm term, TransactionContext context)
 {
     private const string NotWritten = "The outcome is not known: the transaction state could not be written. Rediscover the coordinator.";
 
@@ -184,7 +185,10 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
                     (current, vote) =>
                         ValueTask.FromResult(TransactionRules.Expire(current!, context.Time.Read(), vote).GetValueOrDefault())
                 );
-                _ = step.Next is { } ended ? await WriteAsync(ended) : step.Error;
+                if (step.Next is { } ended && await WriteAsync(ended) == ErrorCode.None && ended.State == TransactionState.PrepareAbort)
+                {
+                    LogTimedOut(context.Logger, transactionalId, image.TimeoutMs);
+                }
             }
             else if (TransactionRules.IsForgotten(image, context.Options.IdExpirationMs, context.Time.Read()))
             {
@@ -193,6 +197,13 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
             return true;
         });
     }
+
+    [LoggerMessage(
+        2715,
+        LogLevel.Information,
+        "The transaction of {TransactionalId} is aborted, because it was open for longer than its timeout of {TimeoutMs} ms."
+    )]
+    private static partial void LogTimedOut(ILogger logger, string transactionalId, int timeoutMs);
 
     private static TransactionStep NoIds() => new(ErrorCode.CoordinatorNotAvailable, "Could not allocate a producer id. Try again.", null);
 
@@ -289,6 +300,7 @@ internal sealed class LiveTransaction(string transactionalId, TransactionsTerm t
 /// <param name="Votes">Resolves transactions whose outcome is delegated to the znode tree.</param>
 /// <param name="Options">Limits and timeouts.</param>
 /// <param name="Time">The clock.</param>
+/// <param name="Logger">Reports transactions that have timed out.</param>
 /// <param name="Settled">Called when an attempt to complete a transaction ends.</param>
 internal sealed record TransactionContext(
     IProducerIds Ids,
@@ -296,5 +308,6 @@ internal sealed record TransactionContext(
     TransactionVotes Votes,
     TransactionOptions Options,
     TimeProvider Time,
+    ILogger Logger,
     Action Settled
 );
