@@ -83,18 +83,22 @@ public static class RecordReads
         return new RemoteFetch(partitions, response.ThrottleTimeMs, memory);
     }
 
-    /// <summary>Fetches the batch at an offset below the high watermark. The result has its bytes or an error.</summary>
+    /// <summary>
+    /// Fetches the batch at an offset below the high watermark, and what else fits into <paramref name="bytesMax"/>. The result has their
+    /// bytes or an error.
+    /// </summary>
     public static async Task<RemoteRecords> FetchBatchAsync(
         this KafkaCluster cluster,
         RemotePartition partition,
         Offset offset,
-        CancellationToken stop
+        CancellationToken stop,
+        int bytesMax = 1
     )
     {
         FetchEffort effort = default;
         for (int empty = 0; empty <= FetchEffort.StalledAfter; empty++, effort = effort.AfterEmpty())
         {
-            using RemoteFetch response = await cluster.FetchAsync([(partition, offset)], bytesMax: 1, effort.WaitMs, stop);
+            using RemoteFetch response = await cluster.FetchAsync([(partition, offset)], bytesMax, effort.WaitMs, stop);
             RemoteRecords records = response.Partitions.GetValueOrDefault(partition.Name);
             if (records.Error != ErrorCode.None || !records.Bytes.IsEmpty)
             {

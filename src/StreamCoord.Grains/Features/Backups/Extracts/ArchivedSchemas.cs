@@ -1,4 +1,4 @@
-using System.Text.Json;
+using StreamCoord.Grains.SchemaStore;
 using StreamCoord.Records;
 using StreamCoord.Schemas.Payloads;
 using StreamCoord.Schemas.Registry;
@@ -10,7 +10,7 @@ internal sealed class ArchivedSchemas(string topic)
 {
     private const int UnknownMax = 100;
 
-    private readonly RegistryState _state = new();
+    private readonly RegistryCopy _registry = new();
     private readonly HashSet<(int Id, bool IsKey)> _unknown = [];
 
     // Has only ids of the registry, so other data that looks like an id cannot fill it.
@@ -20,7 +20,7 @@ internal sealed class ArchivedSchemas(string topic)
     public static string DefaultTopic { get; } = new SchemaOptions().Topic;
 
     /// <summary>Every version of every subject.</summary>
-    public IEnumerable<ArchivedSchema> All => _state.All.Select(Of);
+    public IEnumerable<ArchivedSchema> All => _registry.State.All.Select(Of);
 
     /// <summary>The schemas of the records that were passed to <see cref="TakeRecords"/>.</summary>
     public IEnumerable<(ArchivedSchema Schema, bool IsKey)> Used =>
@@ -33,42 +33,23 @@ internal sealed class ArchivedSchemas(string topic)
     public static string SubjectOf(string topic, bool isKey) => $"{topic}-{(isKey ? "key" : "value")}";
 
     /// <summary>Takes the batches of the registry's topic in their order.</summary>
-    public void TakeRegistry(ReadOnlySpan<byte> batches) => Read(batches, record =>
-        {
-            try
-            {
-                RegistryRecord parsed = RegistryRecord.Parse(record.Key.Span, record.Value.Span);
-                if (!parsed.HasLostRace(record.Offset.Value))
-                {
-                    _state.Apply(parsed, record.TimestampMs);
-                }
-            }
-            catch (Exception failure) when (failure is JsonException or RegistryException)
-            {
-                // The registry has skipped this record too.
-            }
-        });
+    public void TakeRegistry(ReadOnlySpan<byte> batches) => _registry.Take(batches);
 
     /// <summary>Takes batches of the topic, after all those of the registry.</summary>
-    public void TakeRecords(ReadOnlySpan<byte> batches) => Read(batches, record =>
-        {
-            Note(record, isKey: true);
-            Note(record, isKey: false);
-        });
-
-    private static ArchivedSchema Of(SchemaVersion version) => new(version.Id, version.Subject, version.Schema);
-
-    private static void Read(ReadOnlySpan<byte> bytes, Action<RecordView> take)
+    public void TakeRecords(ReadOnlySpan<byte> bytes)
     {
         for (var batches = new BatchSequence(bytes); batches.MoveNext(out BatchHeader header, out ReadOnlySpan<byte> batch); )
         {
             using var records = new RecordReader(batch);
             while (!header.IsControl && records.MoveNext(out RecordView record))
             {
-                take(record);
+                Note(record, isKey: true);
+                Note(record, isKey: false);
             }
         }
     }
+
+    private static ArchivedSchema Of(SchemaVersion version) => new(version.Id, version.Subject, version.Schema);
 
     private void Note(RecordView record, bool isKey)
     {
@@ -81,7 +62,7 @@ internal sealed class ArchivedSchemas(string topic)
         {
             return;
         }
-        if (_state.FindById(id, SubjectOf(topic, isKey)) is { } version)
+        if (_registry.State.FindById(id, SubjectOf(topic, isKey)) is { } version)
         {
             _used[(id, isKey)] = Of(version);
         }

@@ -56,6 +56,8 @@ internal sealed class LiveMirror : IAsyncDisposable
 
     public GroupSync Groups { get; }
 
+    public RegistryResync Registry => new(Source, _services);
+
     public IZNodeMirror? ZNodes { get; }
 
     /// <summary>Needs no source, so that it also shows after a failover.</summary>
@@ -215,9 +217,7 @@ internal sealed class LiveMirror : IAsyncDisposable
             (Survey, TopicProblems, SurveyProblems) = (survey, [], []);
             return;
         }
-        // The registry's topic goes first, because no other topic begins without it.
-        ILookup<bool, RemoteTopic> byIsRegistry = survey.Topics.ToLookup(topic => topic.Name == _services.Schemas.Topic);
-        TopicProblems = [.. await FollowAsync(byIsRegistry[true]), .. await FollowAsync(byIsRegistry[false])];
+        TopicProblems = await Topics.TryEachAsync(survey.Topics, topic => Topics.FollowAsync(topic, survey));
         List<string?> problems = [.. survey.Problems];
         problems.Add(
             await _services.Attempts.TryAsync(async () => problems.AddRange(await Groups.CopyAsync(survey.Groups, survey.GroupConfigs)))
@@ -227,12 +227,5 @@ internal sealed class LiveMirror : IAsyncDisposable
             problems.Add(await _services.Attempts.TryAsync(() => new AclSync(Store, _services.Security).CopyAsync(acls, Selection)));
         }
         (Survey, SurveyProblems) = (survey, [.. problems.OfType<string>()]);
-
-        Task<List<string>> FollowAsync(IEnumerable<RemoteTopic> topics) =>
-            _services.Attempts.TryEachAsync(
-                topics,
-                topic => $"Topic '{topic.Name}'",
-                topic => Topics.FollowAsync(topic, survey.Configs.GetValueOrDefault(topic.Name), needsRegistry: byIsRegistry.Contains(true))
-            );
     }
 }

@@ -49,7 +49,8 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
                     ? "The source is still being written. Stop its producers, or accept the loss with 'streamcoord mirror failover'."
                     : "See the lag in 'streamcoord mirror status', and retry or raise --timeout."
             )
-        );
+        )
+        + (_isDecided || mirror.SourceProblem is null ? "" : " If the source is lost, use 'streamcoord mirror failover'.");
 
     public async Task SyncAsync() => _ = await CatchUpAsync(isForPromotion: false);
 
@@ -92,20 +93,20 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
     public async Task ResyncAsync()
     {
         SourceSurvey survey = await SurveyAsync();
-        RequireKnown(survey.Topics.Select(topic => topic.Name));
+        RequireKnown(survey.Names);
         // Nothing here is truncated or becomes read-only for a source that cannot be read.
         await (ZNodes?.RequireReadableAsync(mirror.Source, stop) ?? Task.CompletedTask);
+        RemoteTopic[] chosen = Array.FindAll(survey.Topics, NeedsResync);
+        if (Array.Find(chosen, mirror.Topics.IsRegistry) is { } registry)
+        {
+            await mirror.Registry.RequireSafeAsync(registry, survey.Names, stop);
+        }
         List<string> problems = [];
         await mirror.Turn.RunAsync(async () =>
         {
             RequireCopying();
-            IEnumerable<RemoteTopic> chosen = survey.Topics.Where(topic =>
-                IsChosen(topic.Name) && NeedsResync(mirror.Store.Topics.GetValueOrDefault(topic.Name))
-            );
-            problems = await mirror.Attempts.TryEachAsync(
-                chosen,
-                topic => $"Topic '{topic.Name}'",
-                topic => mirror.Topics.BeginAsync(topic, MirrorStep.Truncating, survey.Configs.GetValueOrDefault(topic.Name))
+            problems = await mirror.Topics.TryEachAsync(chosen.Where(NeedsResync), topic =>
+                mirror.Topics.BeginAsync(topic, MirrorStep.Truncating, survey)
             );
         });
         await (ZNodes?.ResyncAsync(mirror.Source, stop) ?? Task.CompletedTask);
@@ -125,12 +126,13 @@ internal sealed class MirrorMove(LiveMirror mirror, string[]? names, TimeProvide
     private bool IsChosen(string topic) => names?.Contains(topic) ?? true;
 
     // A promoted topic is made read-only again only if it is named.
-    private bool NeedsResync(MirroredTopic? topic) =>
-        topic?.Step switch
+    private bool NeedsResync(RemoteTopic source) =>
+        IsChosen(source.Name)
+        && mirror.Store.Topics.GetValueOrDefault(source.Name) switch
         {
-            null or MirrorStep.Stopped => true,
-            MirrorStep.Copying => mirror.FindProblem(topic) is not null,
-            MirrorStep.Promoted => names is not null,
+            null or { Step: MirrorStep.Stopped } => true,
+            { Step: MirrorStep.Copying } topic => mirror.FindProblem(topic) is not null,
+            { Step: MirrorStep.Promoted } => names is not null,
             _ => false,
         };
 

@@ -22,6 +22,9 @@ internal sealed record SourceSurvey(
     List<string> Problems
 )
 {
+    /// <summary>The names of the <see cref="Topics"/>.</summary>
+    public IReadOnlySet<string> Names { get; } = Topics.Select(topic => topic.Name).ToHashSet();
+
     public required SourceFence Fence { get; init; }
 
     /// <summary>The settings of the share groups that read these topics, as far as the source shows them.</summary>

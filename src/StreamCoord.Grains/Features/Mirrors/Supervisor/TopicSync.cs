@@ -41,21 +41,25 @@ internal sealed class TopicSync(MirrorStore store, MirrorServices services)
         return null;
     }
 
-    /// <summary>Applies one topic of the source. Its settings are null if the source does not show them.</summary>
-    public async Task FollowAsync(RemoteTopic source, RemoteConfig[]? configs, bool needsRegistry)
+    /// <summary>Returns the failures of a step for each topic. The registry's goes first, because no other begins without it.</summary>
+    public async Task<List<string>> TryEachAsync(IEnumerable<RemoteTopic> topics, Func<RemoteTopic, Task> step)
     {
+        ILookup<bool, RemoteTopic> byIsRegistry = topics.ToLookup(IsRegistry);
+        return [.. await TryAsync(byIsRegistry[true]), .. await TryAsync(byIsRegistry[false])];
+
+        Task<List<string>> TryAsync(IEnumerable<RemoteTopic> some) =>
+            services.Attempts.TryEachAsync(some, topic => $"Topic '{topic.Name}'", step);
+    }
+
+    public bool IsRegistry(RemoteTopic topic) => topic.Name == services.Schemas.Topic;
+
+    /// <summary>Applies one topic of the source.</summary>
+    public async Task FollowAsync(RemoteTopic source, SourceSurvey survey)
+    {
+        RemoteConfig[]? configs = survey.Configs.GetValueOrDefault(source.Name);
         if (store.Topics.GetValueOrDefault(source.Name) is not { } topic)
         {
-            string registry = services.Schemas.Topic;
-            if (needsRegistry && source.Name != registry && !store.Topics.ContainsKey(registry))
-            {
-                throw new MirrorException(
-                    ErrorCode.PolicyViolation,
-                    $"It waits for the topic '{registry}', without which its schema ids could mean other schemas here. "
-                        + $"Solve the problem of '{registry}', or exclude that topic."
-                );
-            }
-            await BeginAsync(source, MirrorStep.Copying, configs);
+            await BeginAsync(source, MirrorStep.Copying, survey);
         }
         else if (topic is { Step: MirrorStep.Stopped, Problem: Recreated } && topic.SourceId == source.Id)
         {
@@ -81,8 +85,23 @@ internal sealed class TopicSync(MirrorStore store, MirrorServices services)
     }
 
     /// <summary>Starts to mirror a topic. In <see cref="MirrorStep.Truncating"/>, it may have records here.</summary>
-    public async Task BeginAsync(RemoteTopic source, MirrorStep step, RemoteConfig[]? configs)
+    public async Task BeginAsync(RemoteTopic source, MirrorStep step, SourceSurvey survey)
     {
+        string registry = services.Schemas.Topic;
+        if (
+            !IsRegistry(source)
+            && !store.Topics.ContainsKey(source.Name)
+            && !store.Topics.ContainsKey(registry)
+            && survey.Names.Contains(registry)
+        )
+        {
+            throw new MirrorException(
+                ErrorCode.PolicyViolation,
+                $"It waits for the topic '{registry}', without which its schema ids could mean other schemas here. "
+                    + $"Solve the problem of '{registry}', or exclude that topic."
+            );
+        }
+        RemoteConfig[]? configs = survey.Configs.GetValueOrDefault(source.Name);
         TopicDescription? local = (await services.Grains.GetGrain<ITopicGrain>(source.Name).Describe()).Topic;
         if (
             local is not null
