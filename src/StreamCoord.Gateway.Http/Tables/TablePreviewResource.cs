@@ -69,7 +69,8 @@ internal static class TablePreviewResource
                     + "value.converter.schemas.enable=true in the connector, and take a new snapshot."
                 : null,
             table is { Schema: not null } && table.Columns.Any(column => column.Type == "long" && !IsKafkas(column.Name))
-                ? "A field with only whole numbers in the sample is a long. A later fraction is kept in kafka_rest, and reported."
+                ? "A field with only whole numbers in the sample is a long. So is one with numbers that a double would round, unless "
+                    + "it has more fractions than those. A fraction in a long field is kept in kafka_rest, and reported."
                 : null,
             table.RestRows == 0 ? null : $"With values that only the column kafka_rest holds: {Counted.Of(table.RestRows, "record")}.",
             table is { RestRows: > 0, HasOwnSchema: true } ? $"To give them columns, register a new version of '{table.Subject}'." : null,

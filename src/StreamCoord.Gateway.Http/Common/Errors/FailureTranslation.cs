@@ -36,7 +36,8 @@ internal static class FailureTranslation
             ),
             CoordinationUnavailableException tree => GatewayErrors.Unavailable(tree.Message),
             OrleansException => GatewayErrors.Unavailable(
-                "The part of the cluster that serves this request is starting, stopping or unreachable. Try again."
+                "The part of the cluster that serves this request is starting, stopping or unreachable. "
+                    + "A change may still take effect. Try again."
             ),
             _ => null,
         };

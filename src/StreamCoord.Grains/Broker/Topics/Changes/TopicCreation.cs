@@ -64,7 +64,8 @@ internal sealed class TopicCreation(
         {
             return TopicReply.Refused(
                 ErrorCode.RequestTimedOut,
-                $"Topic '{own.Name}' was not created, because the quorum or database is unavailable: {outage} Retry when it is available."
+                $"Topic '{own.Name}' was not created, because the quorum or database is unavailable: {outage.TrimEnd('.')}. "
+                    + "Retry when it is available."
             );
         }
         if (checks.CheckRoom(assignment.Sum(replicas => replicas.Count)) is { } full)
