@@ -32,7 +32,7 @@ public sealed partial class OutageTests(SharedCluster shared)
             await cluster.Database.Server.StopAsync();
             try
             {
-                await TestCluster.AwaitAnswerAsync(left, "/health/problems", "PostgreSQL database has been unreachable since");
+                await TestCluster.AwaitAnswerAsync(left, "/health/problems", "PostgreSQL database is unreachable");
                 await TestCluster.AwaitAnswerAsync(left, "/metrics", @"streamcoord_database_reachable\{[^}]*\} 0");
                 string topics = $"{await cluster.FindClusterPathAsync()}/topics";
 

@@ -70,7 +70,7 @@ public sealed class QuorumFaultTests(SharedCluster shared, ITestOutputHelper out
             var loss = new MajorityLoss(cluster, survivor);
 
             await loss.LoseAsync();
-            await TestCluster.AwaitAnswerAsync(survivor, "/health/problems", "quorum has been unreachable since");
+            await TestCluster.AwaitAnswerAsync(survivor, "/health/problems", "quorum is unreachable");
             var stopping = Stopwatch.StartNew();
             await survivor.TerminateAsync();
             RealTime.AssertUnder(TimeSpan.FromSeconds(10), stopping.Elapsed);

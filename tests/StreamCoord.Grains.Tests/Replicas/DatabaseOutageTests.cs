@@ -6,6 +6,21 @@ namespace StreamCoord.Grains.Tests.Replicas;
 
 public sealed class DatabaseOutageTests
 {
+    [Fact]
+    public void SilosThatNoticeAnOutageAtDifferentTimes_DescribeItAlike()
+    {
+        var time = new FakeTimeProvider();
+        var first = new DatabaseOutage("database", time, NullLogger<DatabaseOutage>.Instance);
+        var second = new DatabaseOutage("database", time, NullLogger<DatabaseOutage>.Instance);
+
+        first.Failed("The connection was refused.");
+        time.Advance(TimeSpan.FromSeconds(5));
+        second.Failed("The connection timed out.");
+
+        Assert.StartsWith("The database is unreachable.", first.Describe(), StringComparison.Ordinal);
+        Assert.Equal(first.Describe(), second.Describe());
+    }
+
     [Theory]
     [InlineData(true)]
     [InlineData(false)]

@@ -38,12 +38,12 @@ internal sealed partial class DatabaseOutage(string store, TimeProvider time, IL
     }
 
     /// <summary>Describes the outage and its impact; null if the database is available.</summary>
+    /// <remarks>Each silo notices an outage at another time. The text has no time, so that the list of problems shows it once.</remarks>
     public string? Describe() =>
-        Since is { } since
+        Since is not null
             ? _unusable
-                ?? $"The {store} has been unreachable since {since:yyyy-MM-ddTHH:mm:ssZ}. "
-                    + $"Leaders and in-sync replicas cannot change until it recovers. "
-                    + $"If a silo fails, partitions that it led are offline, and acks=all writes fail on those that it followed."
+                ?? $"The {store} is unreachable. Leaders and in-sync replicas cannot change until it recovers. "
+                    + "If a silo fails, partitions that it led are offline, and acks=all writes fail on those that it followed."
             : DescribeRefusals();
 
     /// <summary>Records why a write has failed; null if it has succeeded. A full or read-only store still serves reads.</summary>
