@@ -180,7 +180,7 @@ public static class TransactionRules
             // A producer that commits after its timeout has the epoch from before the coordinator's abort. Kafka Streams recovers from
             // being fenced, but shuts down on InvalidTxnState.
             return request.IsCommit && current.State == TransactionState.CompleteAbort
-                ? TransactionStep.Refuse(ErrorCode.ProducerFenced, "The transaction has timed out and was aborted.")
+                ? TransactionStep.Refuse(ErrorCode.ProducerFenced, "The transaction was aborted. It has probably timed out.")
                 : Repeat(current, request.IsCommit);
         }
         if (Check(current, request.ProducerId, request.ProducerEpoch) is { } refusal)

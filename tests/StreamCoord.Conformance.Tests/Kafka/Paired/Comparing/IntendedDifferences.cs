@@ -368,7 +368,7 @@ internal static class IntendedDifferences
             In("TxnOffsetCommit", Errors, "INVALID_TXN_STATE", "TRANSACTION_ABORTABLE", found => found.Version == 4)
         ),
         new(
-            "A commit of a transaction that was aborted at its timeout gets PRODUCER_FENCED, also with KIP-890.",
+            "A commit of a transaction that was aborted, such as at its timeout, gets PRODUCER_FENCED also with KIP-890.",
             "Kafka Streams recovers from that, but shuts down on the INVALID_TXN_STATE of Kafka 4.3 (KAFKA-20785).",
             In("EndTxn", Errors, "INVALID_TXN_STATE", "PRODUCER_FENCED", found =>
                 found.Version >= 5 && found.Request is EndTxnRequest { Committed: true }
