@@ -47,7 +47,6 @@ if [[ " $* " =~ \ --(soak|release)\  ]]; then
 fi
 if $imitates; then
     command -v wine >/dev/null || packages+=(wine wine64)
-    command -v qemu-aarch64 >/dev/null || packages+=(qemu-user)
     [[ -e /usr/aarch64-linux-gnu/lib/libstdc++.so.6 ]] || packages+=(libstdc++6-arm64-cross)
     command -v bwrap >/dev/null || packages+=(bubblewrap)
 fi
@@ -96,10 +95,11 @@ readonly helm=~/.cache/streamcoord/helm
 if [[ ! -x $helm/bin/helm ]] && ! command -v helm >/dev/null && command -v micromamba >/dev/null; then
     micromamba create -q -y -p "$helm" -c conda-forge kubernetes-helm >/dev/null || exit 1
 fi
-# Debian's cross libraries lack OpenSSL. Without it, the Arm64 archive is not tried.
-readonly arm64=~/.cache/streamcoord/arm64
-if $imitates && [[ ! -d $arm64 ]] && command -v micromamba >/dev/null; then
-    micromamba create -q -y -p "$arm64" --platform linux-aarch64 -c conda-forge openssl >/dev/null || exit 1
+# Debian's cross libraries lack OpenSSL, and its qemu cannot enlarge its cache of code. Without these, the Arm64 archive is not tried.
+readonly arm64=~/.cache/streamcoord/arm64 qemu=~/.cache/streamcoord/qemu
+if $imitates && command -v micromamba >/dev/null; then
+    [[ -d $arm64 ]] || micromamba create -q -y -p "$arm64" --platform linux-aarch64 -c conda-forge openssl >/dev/null || exit 1
+    [[ -d $qemu ]] || micromamba create -q -y -p "$qemu" -c conda-forge qemu-execve-aarch64=10 >/dev/null || exit 1
 fi
 # Debian has neither PowerShell nor actionlint. Without them, the tests of the manual in that shell and of the workflows are skipped.
 readonly scripts=~/.cache/streamcoord/scripts

@@ -11,7 +11,7 @@ jobs:
   build:
     runs-on: ubuntu-latest
     timeout-minutes: 90
-    # Wine and qemu come from Debian. The image's conditions need namespaces and mounts.
+    # Wine comes from Debian. The image's conditions need namespaces and mounts.
     container:
       image: buildpack-deps:bookworm
       options: --init --privileged
