@@ -50,6 +50,24 @@ public sealed class MirroredSchemaTests
     }
 
     [Fact]
+    public async Task ASchemaThatIsNamedAfterNoTopic_IsKept_OnlyWhileATopicHereIsNotMirrored()
+    {
+        await using Site old = await Site.StartAsync();
+        await using Site here = await Site.StartAsync();
+        await old.RunAsync("schemas register payments-value --type avro", "\"int\"");
+        await here.RunAsync("schemas register payments-value --type avro", "\"int\"");
+        await here.RunAsync("schemas register shop.Refund --type avro", "\"long\"");
+        await here.RunAsync("topics create own");
+        await here.RunAsync($"mirror create old --kafka {old.Kafka}");
+
+        Assert.Contains("lacks schemas of 'shop.Refund'", await here.RefusalOfAsync($"mirror resync old --yes {MirrorTest.Patient}"));
+
+        await here.RunAsync("topics delete own --yes");
+        await here.RunAsync($"mirror resync old --yes {MirrorTest.Patient}");
+        await Poll.ForAsync(() => here.RunAsync("schemas list"), listed => !listed.Contains("shop.Refund"));
+    }
+
+    [Fact]
     public async Task AfterAFailover_TheOldClusterFollows_ThoughItsLastSchemaWasNeverCopied()
     {
         await using Site east = await Site.StartAsync();

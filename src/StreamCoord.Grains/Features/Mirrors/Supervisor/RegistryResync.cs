@@ -20,7 +20,14 @@ internal sealed class RegistryResync(KafkaCluster cluster, MirrorServices servic
         var here = new RegistryState();
         string? problem = await services.Attempts.TryAsync(async () => here = await services.Registry.SyncAsync());
         MirrorException.ThrowIfFailed(problem is null ? ErrorCode.None : ErrorCode.RequestTimedOut, problem);
-        if (here.All.Any() && FindNeeded(here, await ReadAsync(registry.Partitions[0], stop), mirroredTopics) is [_, ..] subjects)
+        bool hasOwnTopics = services
+            .Names.List()
+            .Except([.. mirroredTopics, registry.Name])
+            .Any(topic => !topic.EndsWith(SavedTail.Suffix, StringComparison.Ordinal));
+        if (
+            here.All.Any()
+            && FindNeeded(here, await ReadAsync(registry.Partitions[0], stop), mirroredTopics, hasOwnTopics) is [_, ..] subjects
+        )
         {
             throw new MirrorException(
                 ErrorCode.PolicyViolation,
@@ -33,14 +40,16 @@ internal sealed class RegistryResync(KafkaCluster cluster, MirrorServices servic
     }
 
     // After a failover, the old cluster can have a last schema of a mirrored topic that was never copied. That one may go, because the
-    // records that use it are truncated too, and the failover has skipped its id.
-    private static string[] FindNeeded(RegistryState here, RegistryState source, IEnumerable<string> mirroredTopics)
+    // records that use it are truncated too, and the failover has skipped its id. A subject need not be named after its topic,
+    // but if all topics here are mirrored, no other topic can use it.
+    private static string[] FindNeeded(RegistryState here, RegistryState source, IEnumerable<string> mirroredTopics, bool hasOwnTopics)
     {
         HashSet<string> mirrored = [.. mirroredTopics.SelectMany(topic => (string[])[$"{topic}-key", $"{topic}-value"])];
         return [.. here.All.Where(IsNeeded).Select(version => version.Subject).Distinct().Order(StringComparer.Ordinal)];
 
         bool IsNeeded(SchemaVersion version) =>
             source.WithId(version.Context, version.Id) is var theirs
+            && (hasOwnTopics || !theirs.IsEmpty)
             && (
                 theirs.Any(other => !other.HasContentOf(version))
                 || !(theirs.Any(other => other.Subject == version.Subject) || mirrored.Contains(SubjectNames.Split(version.Subject).Name))
