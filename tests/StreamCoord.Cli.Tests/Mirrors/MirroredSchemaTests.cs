@@ -1,3 +1,4 @@
+using StreamCoord.Cli.Tests.Undo;
 using StreamCoord.TestSupport;
 
 namespace StreamCoord.Cli.Tests.Mirrors;
@@ -57,12 +58,16 @@ public sealed class MirroredSchemaTests
         await old.RunAsync("schemas register payments-value --type avro", "\"int\"");
         await here.RunAsync("schemas register payments-value --type avro", "\"int\"");
         await here.RunAsync("schemas register shop.Refund --type avro", "\"long\"");
-        await here.RunAsync("topics create own");
+        await here.RunAsync("topics create own --config streamcoord.undo.ms=3600000");
+        await here.WriteAsync("own", "a");
         await here.RunAsync($"mirror create old --kafka {old.Kafka}");
 
         Assert.Contains("lacks schemas of 'shop.Refund'", await here.RefusalOfAsync($"mirror resync old --yes {MirrorTest.Patient}"));
 
         await here.RunAsync("topics delete own --yes");
+        Assert.Contains("lacks schemas of 'shop.Refund'", await here.RefusalOfAsync($"mirror resync old --yes {MirrorTest.Patient}"));
+
+        await here.UndoAsync("own", "--purge --yes");
         await here.RunAsync($"mirror resync old --yes {MirrorTest.Patient}");
         await Poll.ForAsync(() => here.RunAsync("schemas list"), listed => !listed.Contains("shop.Refund"));
     }

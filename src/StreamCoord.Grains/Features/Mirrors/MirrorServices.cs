@@ -28,6 +28,7 @@ internal sealed record MirrorServices(
     ReplicaRegistry Replicas,
     ReplicaConfigs Configs,
     ITopicNames Names,
+    DeletedTopicStore Deleted,
     BrokerSettingsInForce Settings,
     ISecurityStore Security,
     GroupOptions Groups,

@@ -1,4 +1,5 @@
 using StreamCoord.Grains.SchemaStore;
+using StreamCoord.Grains.Topics;
 using StreamCoord.Mirrors;
 using StreamCoord.Partitions;
 using StreamCoord.Protocol.Kafka.Client;
@@ -20,10 +21,7 @@ internal sealed class RegistryResync(KafkaCluster cluster, MirrorServices servic
         var here = new RegistryState();
         string? problem = await services.Attempts.TryAsync(async () => here = await services.Registry.SyncAsync());
         MirrorException.ThrowIfFailed(problem is null ? ErrorCode.None : ErrorCode.RequestTimedOut, problem);
-        bool hasOwnTopics = services
-            .Names.List()
-            .Except([.. mirroredTopics, registry.Name])
-            .Any(topic => !topic.EndsWith(SavedTail.Suffix, StringComparison.Ordinal));
+        bool hasOwnTopics = await HasOtherTopicsAsync([.. mirroredTopics, registry.Name]);
         if (
             here.All.Any()
             && FindNeeded(here, await ReadAsync(registry.Partitions[0], stop), mirroredTopics, hasOwnTopics) is [_, ..] subjects
@@ -54,6 +52,19 @@ internal sealed class RegistryResync(KafkaCluster cluster, MirrorServices servic
                 theirs.Any(other => !other.HasContentOf(version))
                 || !(theirs.Any(other => other.Subject == version.Subject) || mirrored.Contains(SubjectNames.Split(version.Subject).Name))
             );
+    }
+
+    // Reads the tree, because the list in memory can be behind or not loaded. A deleted topic counts while it can return.
+    private async Task<bool> HasOtherTopicsAsync(string[] mirrored)
+    {
+        await services.Tree.SyncAsync();
+        IReadOnlyList<string> topics = await services.Tree.ListAsync(TopicPaths.Topics);
+        bool hasOthers = topics.Except(mirrored).Any(topic => !topic.EndsWith(SavedTail.Suffix, StringComparison.Ordinal));
+        foreach (string id in await services.Deleted.ListAsync())
+        {
+            hasOthers |= await services.Deleted.FindAsync(id) is { State: DeletionState.Kept or DeletionState.Returning };
+        }
+        return hasOthers;
     }
 
     private async Task<RegistryState> ReadAsync(RemotePartition partition, CancellationToken stop)
