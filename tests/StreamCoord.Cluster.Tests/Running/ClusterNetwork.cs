@@ -164,13 +164,8 @@ internal sealed class ClusterNetwork : IAsyncDisposable
     // Picks the first prefix that no local interface uses, so that concurrent test runs do not collide.
     private static string FindFreePrefix(int first)
     {
-        HashSet<string> taken =
-        [
-            .. NetworkInterface
-                .GetAllNetworkInterfaces()
-                .SelectMany(one => one.GetIPProperties().UnicastAddresses)
-                .Select(one => one.Address.ToString()),
-        ];
+        // The kernel removes the last test's device in the background. GetAllNetworkInterfaces can throw if one vanishes during the call.
+        HashSet<string> taken = [.. IPGlobalProperties.GetIPGlobalProperties().GetUnicastAddresses().Select(one => $"{one.Address}")];
         return Enumerable
             .Range(first, NetworksMax)
             .Select(i => FormattableString.Invariant($"10.{64 + i / 256 % 64}.{i % 256}"))
