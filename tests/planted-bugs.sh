@@ -48,6 +48,11 @@ rebuild() {
   done
 }
 
+# A soak names its job, and appends the output of each attempt to that job's logs. A resumed soak keeps what was caught.
+was_caught() {
+  [ -n "${STREAMCOORD_TEST_JOB:-}" ] && grep -qs "^caught  $1 " "$STREAMCOORD_TEST_JOB".*log*
+}
+
 missed=0
 for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
   [ -d "$folder" ] || { echo "There is no folder $folder." >&2; exit 2; }
@@ -58,6 +63,8 @@ for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
   rm -rf clean && cp -r "$output" clean
 
   for patch in "$folder"/*"${2:-}"*.patch; do
+    bug=$name/$(basename "$patch" .patch)
+    was_caught "$bug" && continue
     git apply "$patch"
     rebuild "$patch"
     read -ra schedules <<<"$(sed -n 's/^Schedules: //p' "$patch")"
@@ -69,7 +76,7 @@ for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
       simulate || status=$?
     fi
     if [ -n "$seed" ]; then
-      verdict=caught reason="seed $seed: $(grep -a -m1 '^Seed' test.log | sed -E 's/.*\. At [0-9.]+ s: //' | cut -c1-110)"
+      verdict=caught reason="seed $seed: $(grep -a -m1 '^Seed' test.log | tr -d '\0' | sed -E 's/.*\. At [0-9.]+ s: //' | cut -c1-110)"
     elif [ "$status" -eq 0 ]; then
       verdict=missed reason='' missed=$((missed + 1))
     elif [ "$status" -eq 124 ] && ! grep -q '\[FAIL\]' test.log; then
@@ -78,10 +85,10 @@ for folder in tests/StreamCoord.${1:-*}.Tests/PlantedBugs; do
       verdict=caught reason=$(grep -m1 -A1 '\[FAIL\]' test.log | tail -1 | sed -E 's/^ +//; s/[A-Za-z.]+Exception: //' | cut -c1-110) ||
         reason='the tests crashed'
     fi
-    printf '%s  %-50s %s\n' "$verdict" "$name/$(basename "$patch" .patch)" "$reason"
     git apply --reverse "$patch"
     cp clean/*.dll "$output/"
     [ -z "$seed" ] || require_pass run_schedules "$seed" 1
+    printf '%s  %-50s %s\n' "$verdict" "$bug" "$reason"
   done
 done
 [ "$missed" -eq 0 ] || { echo "Missed: $missed." >&2; exit 1; }
