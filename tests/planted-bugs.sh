@@ -13,7 +13,7 @@ set -euo pipefail
 root=$(cd "$(dirname "$0")/.." && pwd)
 copy=$(mktemp -d)
 trap 'rm -rf "$copy"' EXIT
-trap 'exit 130' INT
+trap 'jobs -p | xargs -r kill; wait; exit 130' INT
 (cd "$root" && git ls-files -z --cached --others --exclude-standard | tar --null --ignore-failed-read -T - -cf - 2>/dev/null) |
   tar -xf - -C "$copy"
 cd "$copy"
@@ -28,12 +28,18 @@ build() {
     { cat build.log; exit 2; }
 }
 
+# An interrupt does not reach the process group that timeout makes, and the trap waits for a foreground command. So this runs as a job.
+run_for_ten_minutes() {
+  timeout 600 dotnet "$@" >test.log 2>&1 &
+  wait $!
+}
+
 simulate() {
-  timeout 600 dotnet "$output/StreamCoord.$name.Tests.dll" -class '*SimulationTests' -trait- Tier=Soak -stopOnFail -noColor >test.log 2>&1
+  run_for_ten_minutes "$output/StreamCoord.$name.Tests.dll" -class '*SimulationTests' -trait- Tier=Soak -stopOnFail -noColor
 }
 
 run_schedules() {
-  DOTNET_PROCESSOR_COUNT=2 timeout 600 dotnet "$output/StreamCoord.Simulator.dll" "${schedules[@]}" --seed "$1" --count "$2" >test.log 2>&1
+  DOTNET_PROCESSOR_COUNT=2 run_for_ten_minutes "$output/StreamCoord.Simulator.dll" "${schedules[@]}" --seed "$1" --count "$2"
 }
 
 require_pass() {
